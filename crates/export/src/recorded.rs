@@ -222,29 +222,17 @@ impl<'a> Reader<'a> {
     }
 
     fn replies(&self, kind: TableKind, places: &[usize]) -> Vec<Row> {
-        let layout = self.view.layout();
-        let places: Vec<(Place, Option<usize>)> = places
-            .iter()
-            .filter_map(|at| Place::of(kind, *at))
-            .map(|place| match place {
-                Place::Own(column) => (place, layout.cell(column)),
-                _ => (place, None),
-            })
-            .collect();
+        let places: Vec<Place> = places.iter().filter_map(|at| Place::of(kind, *at)).collect();
         let rows = self.view.all_rows(kind).into_iter().map(|told| {
             let known = self.servers.get(told.server);
-            let cells = told.row.cells();
-            let own = |(place, at): &(Place, Option<usize>)| match place {
+            let own = |place: &Place| match place {
                 Place::Common(at) => self.common[*at].clone(),
                 Place::Told(0) => Value::known(known.and_then(|server| server.name.as_ref())),
                 Place::Told(1) => Value::text(told.server),
                 Place::Told(2) => Value::known(known.and_then(|server| server.cluster.as_ref())),
                 Place::Told(3) => Value::known(known.and_then(|server| server.version.as_ref())),
                 Place::Told(_) => Value::known(told.scope.and_then(|scope| scope.account.as_ref())),
-                Place::Key(key) => value(key, told.row.cell(key)),
-                Place::Own(column) => {
-                    value(column, at.and_then(|at| cells.get(at)).unwrap_or(&Cell::Absent))
-                }
+                Place::Key(column) | Place::Own(column) => value(column, told.row.cell(column)),
             };
             places.iter().map(own).collect()
         });

@@ -7,7 +7,7 @@
 pub mod endpoint;
 pub mod endpoints;
 pub mod format;
-mod json;
+pub mod json;
 pub mod lines;
 pub mod wire;
 

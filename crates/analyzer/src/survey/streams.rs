@@ -163,7 +163,7 @@ fn row(key: &StreamKey, stream: &Stream) -> StreamSurvey {
 }
 
 fn replica(replica: &Replica) -> ReplicaSurvey {
-    let report = &replica.report;
+    let report = replica.report();
     ReplicaSurvey {
         server: replica.server.to_string(),
         name: text(replica.name.as_ref()),

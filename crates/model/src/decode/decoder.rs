@@ -101,8 +101,8 @@ impl DecodeCache {
     /// An epoch without records, in tables that may have served another one before.
     pub(super) fn empty_epoch(&self, header: Header) -> Epoch {
         match self.spare.lock().unwrap_or_else(PoisonError::into_inner).pop() {
-            Some(spare) => Epoch { header, layout: Arc::clone(&self.layout), ..spare },
-            None => Epoch { layout: Arc::clone(&self.layout), ..Epoch::empty(header) },
+            Some(spare) => Epoch { header, ..spare },
+            None => Epoch::empty(header),
         }
     }
 

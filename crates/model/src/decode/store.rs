@@ -165,7 +165,7 @@ impl<'a> Store<'a> {
                 }
             }
             Content::Jsz { record, beyond } => {
-                self.limits.add_streams(record.streams.len() as u64 + beyond);
+                self.limits.add_streams(record.streams + beyond);
                 epoch.jsz.push(Arc::clone(record));
             }
         }

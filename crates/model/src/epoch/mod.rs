@@ -26,11 +26,11 @@ pub use servers::{
     AccountzRecord, LeafzRecord, PeerRecord, RoutezRecord, ServerIdentity, SettingsRecord,
     Sighting, StatszRecord, VarzRecord,
 };
-pub use streams::{JszRecord, ReportedReplica, ReportedStream};
+pub use streams::JszRecord;
 pub use tables::{Tables, ToldReply};
 
 use crate::expected::Header;
-use crate::rows::{Layout, ReplyRows};
+use crate::rows::ReplyRows;
 
 /// A decoded epoch.
 #[derive(Clone, Debug)]
@@ -76,8 +76,6 @@ pub struct Epoch {
     pub events: Vec<EventRecord>,
     /// The rows that checks read.
     pub(crate) rows: Vec<ReplyRows>,
-    /// Which columns they have.
-    pub(crate) layout: Arc<Layout>,
     /// Endpoints that are in the recording and were read.
     pub read: Endpoints,
     /// Replies that could not be read.
@@ -124,7 +122,6 @@ impl Epoch {
             services: Vec::new(),
             events: Vec::new(),
             rows: Vec::new(),
-            layout: Layout::of_joins(),
             read: Endpoints::default(),
             malformed: Vec::new(),
             unknown_lines: BTreeMap::new(),

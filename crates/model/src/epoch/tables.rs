@@ -12,7 +12,7 @@ use super::{
 };
 use crate::expected::Header;
 use crate::rows::tables::Server;
-use crate::rows::{AnyTable, Layout, Row, Scope, Table, TableKind};
+use crate::rows::{AnyTable, Row, Scope, Table, TableKind};
 
 /// A reply as a row, and who sent it.
 #[derive(Clone, Copy)]
@@ -149,11 +149,6 @@ impl<'a> Tables<'a> {
         self.visible().contains(endpoint)
     }
 
-    /// Which columns the rows have.
-    pub fn layout(&self) -> Arc<Layout> {
-        Arc::clone(&self.epoch.layout)
-    }
-
     /// The rows of whole servers in a table, each with the id of its server and whether the reply came
     /// without an envelope; none if its endpoint is not declared.
     pub fn rows<T: Table>(&self) -> impl Iterator<Item = (&'a str, bool, Row<'a, T>)> + use<'a, T> {
@@ -173,7 +168,7 @@ impl<'a> Tables<'a> {
         let replies = self.epoch.rows.iter().filter(|reply| reply.endpoint == endpoint);
         let replies = replies.filter(|_| self.declares.contains(&endpoint));
         let rows = replies.flat_map(|reply| {
-            let whole = Row::of_reply(reply.table, &reply.data, &self.epoch.layout);
+            let whole = Row::of_reply(reply.table, &reply.data);
             let told = move |row| ToldReply {
                 server: reply.server.as_str(),
                 bare: reply.bare,
@@ -203,7 +198,7 @@ impl<'a> Tables<'a> {
                 server: &reply.server,
                 bare: reply.bare,
                 scope: reply.scope.as_deref(),
-                row: Row::whole(reply.table, &reply.data, &epoch.layout)?,
+                row: Row::whole(reply.table, &reply.data)?,
             })
         })
     }

@@ -180,6 +180,8 @@ pub enum Role {
 pub struct Declared {
     /// Its table.
     pub table: TableKind,
+    /// Its place among the columns of its table.
+    pub(super) number: usize,
     /// Its name, as in `docs/tables`.
     pub name: &'static str,
     /// Where it stands in its row: `state.messages`. Empty for the name of a row in an object.
@@ -238,6 +240,7 @@ macro_rules! columns {
             pub const $name: $crate::rows::Column<$table, $value> = {
                 static DECLARED: $crate::rows::Declared = $crate::rows::Declared {
                     table: <$table as $crate::rows::Table>::KIND,
+                    number: Number::$name as usize,
                     name: stringify!($name),
                     path: $path,
                     of: <$value as $crate::rows::Value>::TYPE,
@@ -248,6 +251,8 @@ macro_rules! columns {
                 $crate::rows::Column::new(&DECLARED)
             };
         )+
+        #[allow(non_camel_case_types, clippy::upper_case_acronyms, clippy::allow_attributes)]
+        enum Number { $($name),+ }
         /// All columns of the table.
         pub static ALL: &[&$crate::rows::Declared] = &[$($name.declared()),+];
     };

@@ -8,27 +8,65 @@ use super::cell::Shape;
 use super::column::{Declared, TableKind};
 use super::tables;
 
+/// The slot of a row that holds the next row of the same list.
+pub(super) const NEXT: usize = 0;
+
+/// The slot that holds the row which it stands in.
+pub(super) const ABOVE: usize = 1;
+
+/// Groups into which the wanted fields of an object are divided, so that most are alone in theirs.
+const GROUPS: usize = 128;
+
 /// The columns that the selected checks name. It is made once per run.
 #[derive(Debug)]
 pub struct Layout {
-    /// By table, in the order of their cells.
-    columns: [Vec<&'static Declared>; TableKind::COUNT],
+    tables: [Slots; TableKind::COUNT],
     /// Each endpoint with a wanted row.
-    replies: Vec<(Endpoint, TableKind, Node)>,
+    replies: Vec<(Endpoint, Rows)>,
+}
+
+/// What the slots of the rows of a table hold.
+#[derive(Debug)]
+struct Slots {
+    /// The slot of each column that is read, by the number of the column.
+    columns: Vec<Option<usize>>,
+    /// The slot of the row above that holds the first row of this table, if the table is read.
+    list: Option<usize>,
+    /// How many slots a row has.
+    width: usize,
+}
+
+/// What is wanted of the rows of a table.
+#[derive(Debug)]
+pub(super) struct Rows {
+    pub(super) table: TableKind,
+    /// How many slots a row has.
+    pub(super) width: usize,
+    /// The slot that takes the name of a row, if rows stand under their names.
+    pub(super) key: Option<usize>,
+    /// All columns in and below these rows have a lower number than this.
+    pub(super) columns: usize,
+    pub(super) node: Node,
 }
 
 /// A place in a reply, and what is wanted below it.
 #[derive(Debug, Default)]
 pub(super) struct Node {
-    pub(super) fields: Vec<(&'static str, Node)>,
-    /// The cell that takes the value, and what the value is made of.
-    pub(super) cell: Option<(usize, Shape)>,
-    /// How many cells a row has, if rows begin here.
-    pub(super) width: usize,
-    /// The cell that takes the name of a row, if rows stand under their names.
-    pub(super) key: Option<usize>,
-    /// The table whose rows are listed here, and the fields of a row.
-    pub(super) list: Option<(TableKind, Box<Node>)>,
+    /// By the group of their names.
+    fields: Vec<Vec<(&'static str, Node)>>,
+    /// The column that takes the value.
+    pub(super) cell: Option<Wanted>,
+    /// The rows that are listed here.
+    pub(super) list: Option<Box<Rows>>,
+}
+
+/// A column that is read.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Wanted {
+    pub(super) slot: usize,
+    /// Its place among the wanted columns of all tables of the reply.
+    pub(super) number: usize,
+    pub(super) shape: Shape,
 }
 
 impl Layout {
@@ -41,8 +79,12 @@ impl Layout {
     /// The layout of some columns, and of those that joins read. Where rows are wanted, so are the
     /// names of the rows that they stand in.
     pub fn new(wanted: impl IntoIterator<Item = &'static Declared>) -> Self {
-        let columns = std::array::from_fn(|_| Vec::new());
-        let mut layout = Self { columns, replies: Vec::new() };
+        let tables = TableKind::ALL.map(|table| Slots {
+            columns: vec![None; tables::columns(table).len()],
+            list: None,
+            width: ABOVE + 1,
+        });
+        let mut layout = Self { tables, replies: Vec::new() };
         for column in tables::JOINED.iter().copied().chain(wanted) {
             layout.add(column);
             let mut next = Some(column.table);
@@ -61,81 +103,109 @@ impl Layout {
             let also = (table == TableKind::Servers).then_some(Endpoint::STATSZ);
             also.into_iter().chain([table.endpoint()]).map(move |endpoint| (endpoint, table))
         });
-        layout.replies =
-            read.map(|(endpoint, table)| (endpoint, table, layout.node(table))).collect();
+        layout.replies = read.map(|(endpoint, table)| (endpoint, layout.rows(table, 0))).collect();
         layout
     }
 
-    fn add(&mut self, column: &'static Declared) {
-        let columns = &mut self.columns[column.table as usize];
-        if !columns.iter().any(|known| std::ptr::eq(*known, column)) {
-            columns.push(column);
+    /// Gives a slot to a column, and to each list on the way to it.
+    fn add(&mut self, column: &Declared) {
+        if self.slot(column).is_none() {
+            let slots = &mut self.tables[column.table as usize];
+            slots.columns[column.number] = Some(slots.add());
+        }
+        let mut table = column.table;
+        while let Some((above, _)) = table.list().filter(|_| self.list(table).is_none()) {
+            self.tables[table as usize].list = Some(self.tables[above as usize].add());
+            table = above;
         }
     }
 
-    fn node(&self, table: TableKind) -> Node {
-        let mut node = Node { width: self.columns(table).len(), ..Node::default() };
-        for (cell, column) in self.columns(table).iter().enumerate() {
+    /// What is wanted of a table, whose columns are numbered from `number` on.
+    fn rows(&self, table: TableKind, mut number: usize) -> Rows {
+        let (mut node, mut key) = (Node::default(), None);
+        for column in tables::columns(table) {
+            let Some(slot) = self.slot(column) else { continue };
             if column.path.is_empty() {
-                node.key = Some(cell);
+                key = Some(slot);
             } else {
-                node.at(column.path).cell = Some((cell, column.of.shape()));
+                node.at(column.path).cell = Some(Wanted { slot, number, shape: column.of.shape() });
+                number += 1;
             }
         }
-        for below in TableKind::ALL {
-            if let Some((_, list)) = below.list().filter(|(above, _)| *above == table)
-                && self.reads(below)
-            {
-                node.at(list).list = Some((below, Box::new(self.node(below))));
+        for below in TableKind::ALL.into_iter().filter(|below| self.reads(*below)) {
+            if let Some((_, list)) = below.list().filter(|(above, _)| *above == table) {
+                let rows = self.rows(below, number);
+                number = rows.columns;
+                node.at(list).list = Some(Box::new(rows));
             }
         }
-        node
+        Rows { table, width: self.tables[table as usize].width, key, columns: number, node }
     }
 
     /// Whether rows of a table, or rows below them, are wanted.
-    fn reads(&self, table: TableKind) -> bool {
-        let below = |of: &TableKind| of.list().is_some_and(|(above, _)| above == table);
-        !self.columns(table).is_empty()
-            || TableKind::ALL.iter().filter(|of| below(of)).any(|of| self.reads(*of))
+    pub(crate) fn reads(&self, table: TableKind) -> bool {
+        self.tables[table as usize].width > ABOVE + 1
     }
 
-    pub(super) fn columns(&self, table: TableKind) -> &[&'static Declared] {
-        &self.columns[table as usize]
+    /// The slot of a column; `None` if it is not read.
+    #[inline]
+    pub(super) fn slot(&self, column: &Declared) -> Option<usize> {
+        self.tables[column.table as usize].columns[column.number]
     }
 
-    /// The cell of a column; `None` if it is not read.
-    pub fn cell(&self, column: &'static Declared) -> Option<usize> {
-        self.columns(column.table).iter().position(|known| std::ptr::eq(*known, column))
+    /// The slot of the row above that holds the first row of a table; `None` if the table is not read.
+    pub(super) fn list(&self, table: TableKind) -> Option<usize> {
+        self.tables[table as usize].list
     }
 
     /// Whether anything is wanted of an endpoint.
     pub(crate) fn wants(&self, endpoint: &Endpoint) -> bool {
-        self.replies.iter().any(|(of, _, _)| of == endpoint)
+        self.wanted(endpoint).is_some()
     }
 
     /// Whether anything is wanted of a field of the replies of an endpoint.
     pub(crate) fn wants_field(&self, endpoint: &Endpoint, name: &[u8]) -> bool {
-        let fields = self.wanted(endpoint).map(|(_, node)| &node.fields);
-        fields.is_some_and(|fields| fields.iter().any(|(field, _)| field.as_bytes() == name))
+        self.wanted(endpoint).is_some_and(|whole| whole.node.field(name).is_some())
     }
 
-    /// The table of an endpoint and what is wanted of it; `None` if nothing is.
-    pub(super) fn wanted(&self, endpoint: &Endpoint) -> Option<(TableKind, &Node)> {
-        let reply = self.replies.iter().find(|(of, _, _)| of == endpoint)?;
-        Some((reply.1, &reply.2))
+    /// What is wanted of an endpoint; `None` if nothing is.
+    pub(super) fn wanted(&self, endpoint: &Endpoint) -> Option<&Rows> {
+        self.replies.iter().find(|(of, _)| of == endpoint).map(|(_, whole)| whole)
+    }
+}
+
+impl Slots {
+    fn add(&mut self) -> usize {
+        self.width += 1;
+        self.width - 1
     }
 }
 
 impl Node {
+    /// What is wanted of a field, if anything is.
+    #[inline]
+    pub(super) fn field(&self, name: &[u8]) -> Option<&Self> {
+        let mut fields = self.fields.get(group(name))?.iter();
+        fields.find(|(field, _)| field.as_bytes() == name).map(|(_, node)| node)
+    }
+
     /// The place that a path leads to.
     fn at(&mut self, path: &'static str) -> &mut Self {
         path.split('.').filter(|name| !name.is_empty()).fold(self, |node, name| {
-            let known = node.fields.iter().position(|(field, _)| *field == name);
+            node.fields.resize_with(GROUPS, Vec::new);
+            let fields = &mut node.fields[group(name.as_bytes())];
+            let known = fields.iter().position(|(field, _)| *field == name);
             let at = known.unwrap_or_else(|| {
-                node.fields.push((name, Node::default()));
-                node.fields.len() - 1
+                fields.push((name, Node::default()));
+                fields.len() - 1
             });
-            &mut node.fields[at].1
+            &mut fields[at].1
         })
     }
+}
+
+#[inline]
+fn group(name: &[u8]) -> usize {
+    let [first, .., last] = *name else { return 0 };
+    (name.len() % GROUPS * 9 + usize::from(first) * 5 + usize::from(last)) % GROUPS
 }

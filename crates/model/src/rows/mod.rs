@@ -10,6 +10,7 @@
 
 mod cell;
 mod column;
+mod data;
 mod duration;
 mod labels;
 mod layout;
@@ -24,23 +25,16 @@ use std::sync::Arc;
 
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::Body;
-use nats_hindsight_snapshot::wire::ServerIdentity;
 
 pub use cell::{Absent, Cell, Names, Shape, Type, Value};
 pub use column::{Column, Declared, Role, Table, TableKind};
+pub(crate) use data::RowData;
 pub use duration::span;
 pub use labels::Labels;
 pub use layout::Layout;
-pub(crate) use read::{Quota, RowData};
+pub(crate) use read::{Quota, ReadReply};
 pub(crate) use row::ReplyRows;
 pub use row::{AnyTable, KeptRow, Missing, Row, Scope, entry, field};
-
-/// What a reply holds: its rows, and the server that its envelope names.
-#[derive(Debug, Default)]
-pub(crate) struct ReadReply<'a> {
-    pub(crate) server: Option<ServerIdentity<'a>>,
-    pub(crate) rows: Option<(TableKind, Arc<RowData>)>,
-}
 
 /// Reads the wanted rows of a reply. There are none if nothing is wanted of its endpoint, or if the
 /// server refused.
@@ -48,16 +42,10 @@ pub(crate) fn read<'a>(
     endpoint: &Endpoint,
     body: &Body<'a>,
     bare: bool,
-    layout: &Layout,
+    layout: &Arc<Layout>,
     quota: &Quota,
 ) -> Result<ReadReply<'a>, String> {
-    let Some((table, node)) = layout.wanted(endpoint) else { return Ok(ReadReply::default()) };
-    let read = body.read(|json| {
-        if bare {
-            return read::bare(json, node, quota).map(|row| (None, Some(row)));
-        }
-        read::enveloped(json, node, quota).map(|reply| (reply.server, reply.row))
-    });
-    let (server, row) = read.map_err(|error| error.to_string())?;
-    Ok(ReadReply { server, rows: row.map(|row| (table, Arc::new(row))) })
+    let Some(whole) = layout.wanted(endpoint) else { return Ok(ReadReply::default()) };
+    let read = body.read(|json| read::reply(json, bare, (layout, whole), quota));
+    read.map_err(|error| error.to_string())
 }

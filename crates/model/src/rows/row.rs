@@ -1,5 +1,6 @@
 //! A row as a check sees it.
 
+use std::iter::successors;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
@@ -9,12 +10,9 @@ use smol_str::SmolStr;
 
 use super::cell::{Cell, Value};
 use super::column::{Column, Declared, Table, TableKind};
-use super::layout::Layout;
-use super::read::RowData;
+use super::data::RowData;
+use super::layout::{ABOVE, NEXT};
 use super::tables;
-
-/// Most tables that stand in each other: JetStream, account, stream, consumer, peer.
-const DEPTH: usize = 5;
 
 /// The rows of one reply.
 #[derive(Clone, Debug)]
@@ -40,23 +38,28 @@ pub struct Scope {
 
 /// A row of a table, and the rows that it stands in.
 pub struct Row<'a, T> {
-    layout: &'a Layout,
-    reply: &'a Arc<RowData>,
-    /// The row of each table from the reply down to this row.
-    path: [Option<(TableKind, &'a RowData)>; DEPTH],
-    places: [u32; DEPTH - 1],
+    place: Place<'a>,
     table: PhantomData<fn() -> T>,
+}
+
+/// Where a row is. It has no type of a table, so that all tables share its code.
+#[derive(Clone, Copy)]
+struct Place<'a> {
+    reply: &'a Arc<RowData>,
+    table: TableKind,
+    /// Its first slot.
+    at: u32,
 }
 
 /// Stands for any table, where all columns of a row are taken.
 pub enum AnyTable {}
 
 /// A row that outlives its epoch: it keeps the reply that it is in.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub struct KeptRow {
-    pub(crate) reply: Arc<RowData>,
-    /// The place in the list of each table below the reply.
-    pub(crate) places: [u32; DEPTH - 1],
+    reply: Arc<RowData>,
+    table: TableKind,
+    at: u32,
 }
 
 impl<T> Clone for Row<'_, T> {
@@ -75,33 +78,74 @@ pub struct Missing {
 }
 
 impl KeptRow {
-    /// The row as one of its table. There is none if the reply does not have it.
-    pub fn row<'a, T: Table>(&'a self, layout: &'a Layout) -> Option<Row<'a, T>> {
-        let mut tables = [T::KIND; DEPTH];
-        let mut depth = 0;
-        while let Some((above, _)) = tables[depth].list() {
-            depth += 1;
-            tables[depth] = above;
+    /// The row as one of its table, or the row of a table that it stands in.
+    pub fn row<T: Table>(&self) -> Option<Row<'_, T>> {
+        Place { reply: &self.reply, table: self.table, at: self.at }.within(T::KIND).map(Place::row)
+    }
+}
+
+impl<'a> Place<'a> {
+    fn row<T>(self) -> Row<'a, T> {
+        Row { place: self, table: PhantomData }
+    }
+
+    fn above(self) -> Option<Self> {
+        let (table, _) = self.table.list()?;
+        Some(Self { table, at: self.reply.slot(self.at, ABOVE), ..self })
+    }
+
+    /// This row or the one that it stands in, whichever is of a table.
+    #[inline]
+    fn within(mut self, table: TableKind) -> Option<Self> {
+        while self.table != table {
+            self = self.above()?;
         }
-        let mut row = &*self.reply;
-        let mut path = [None; DEPTH];
-        path[0] = Some((tables[depth], row));
-        for step in 0..depth {
-            let table = tables[depth - 1 - step];
-            let (_, rows) = row.lists.iter().find(|(of, _)| *of == table)?;
-            row = rows.get(self.places[step] as usize)?;
-            path[step + 1] = Some((table, row));
+        Some(self)
+    }
+
+    fn cell(self, column: &Declared) -> &'a Cell {
+        match (self.within(column.table), self.reply.layout.slot(column)) {
+            (Some(row), Some(slot)) => &self.reply.cells[self.reply.slot(row.at, slot) as usize],
+            _ => panic!("a check reads the column {} and does not declare it", column.name),
         }
-        Some(Row { layout, reply: &self.reply, path, places: self.places, table: PhantomData })
+    }
+
+    /// The first row of a table that stands in this one.
+    fn first(self, table: TableKind) -> Option<Self> {
+        table.list().filter(|(above, _)| *above == self.table)?;
+        self.linked(self.reply.layout.list(table)?, table)
+    }
+
+    fn linked(self, slot: usize, table: TableKind) -> Option<Self> {
+        let at = self.reply.slot(self.at, slot);
+        (at != 0).then_some(Self { table, at, ..self })
+    }
+
+    fn below(self, table: TableKind) -> impl Iterator<Item = Self> {
+        successors(self.first(table), |row| row.linked(NEXT, row.table))
+    }
+
+    /// What the paths of its values begin with.
+    fn path(self) -> String {
+        let mut path = self.above().map(Self::path).unwrap_or_default();
+        if let (Some((_, list)), Some(name)) = (self.table.list(), tables::name_of(self.table)) {
+            let key = match self.cell(name).to_json() {
+                Json::String(key) => key,
+                Json::Null => String::new(),
+                number => number.to_string(),
+            };
+            path +=
+                &if self.table.is_map() { field(list, &key) } else { entry(list, name.path, &key) };
+            path.push('.');
+        }
+        path
     }
 }
 
 impl<'a, T> Row<'a, T> {
     /// The row of a whole reply.
-    pub(crate) fn of_reply(table: TableKind, reply: &'a Arc<RowData>, layout: &'a Layout) -> Self {
-        let mut path = [None; DEPTH];
-        path[0] = Some((table, &**reply));
-        Self { layout, reply, path, places: [0; DEPTH - 1], table: PhantomData }
+    pub(crate) fn of_reply(table: TableKind, reply: &'a Arc<RowData>) -> Self {
+        Place { reply, table, at: 0 }.row()
     }
 
     /// The cell of a column of this row, or of a row that it stands in.
@@ -109,55 +153,33 @@ impl<'a, T> Row<'a, T> {
     /// # Panics
     /// If nobody wanted the column when the reply was read.
     pub fn cell(&self, column: &'static Declared) -> &'a Cell {
-        let row = self.path.iter().flatten().find(|(table, _)| *table == column.table);
-        match (row, self.layout.cell(column)) {
-            (Some((_, row)), Some(at)) => row.cells.get(at).unwrap_or(&Cell::Absent),
-            _ => panic!("a check reads the column {} and does not declare it", column.name),
-        }
-    }
-
-    fn rows_of<U>(&self, of: TableKind) -> impl Iterator<Item = Row<'a, U>> + use<'a, T, U> {
-        let Self { layout, reply, path, places, .. } = *self;
-        let depth = path.iter().flatten().count();
-        let own = path.iter().flatten().next_back().map(|(_, row)| *row);
-        let lists = own.into_iter().flat_map(|row| &row.lists);
-        let rows = lists.filter(move |(table, _)| *table == of).flat_map(|(_, rows)| rows);
-        rows.zip(0..).filter_map(move |(row, place)| {
-            let (mut path, mut places) = (path, places);
-            *path.get_mut(depth)? = Some((of, row));
-            *places.get_mut(depth - 1)? = place;
-            Some(Row { layout, reply, path, places, table: PhantomData })
-        })
+        self.place.cell(column)
     }
 }
 
-impl<'a> Row<'a, AnyTable> {
+impl Row<'_, AnyTable> {
     /// The rows of a table that this row has, at any depth.
     pub(crate) fn all_of(self, table: TableKind) -> Vec<Self> {
         let Some((above, _)) = table.list() else { return vec![self] };
-        self.all_of(above).iter().flat_map(|row| row.rows_of(table)).collect()
-    }
-
-    /// All values of the row, where the layout has their columns. There are none if the reply had none of
-    /// them.
-    pub fn cells(&self) -> &'a [Cell] {
-        self.path.iter().flatten().next_back().map_or(&[], |(_, row)| &row.cells)
+        self.all_of(above).iter().flat_map(|row| row.place.below(table)).map(Place::row).collect()
     }
 }
 
 impl<'a, T: Table> Row<'a, T> {
     /// The row of a whole reply, if it is of this table.
-    pub(crate) fn whole(
-        table: TableKind,
-        reply: &'a Arc<RowData>,
-        layout: &'a Layout,
-    ) -> Option<Self> {
-        (table == T::KIND).then(|| Self::of_reply(table, reply, layout))
+    pub(crate) fn whole(table: TableKind, reply: &'a Arc<RowData>) -> Option<Self> {
+        (table == T::KIND).then(|| Self::of_reply(table, reply))
     }
 
     /// The row by itself, for later.
     pub fn keep(&self) -> KeptRow {
-        KeptRow { reply: Arc::clone(self.reply), places: self.places }
+        let Place { reply, table, at } = self.place;
+        KeptRow { reply: Arc::clone(reply), table, at }
+    }
+
+    /// The text in a column without a copy, if the reply has one there.
+    pub fn text(&self, column: Column<T, SmolStr>) -> Option<&'a SmolStr> {
+        if let Cell::Text(text) = self.cell(column.declared) { Some(text) } else { None }
     }
 
     /// The value in a column.
@@ -177,47 +199,18 @@ impl<'a, T: Table> Row<'a, T> {
 
     /// The row of another table that this one stands in.
     pub fn above<U: Table>(&self) -> Row<'a, U> {
-        let depth = self.path.iter().flatten().position(|(table, _)| *table == U::KIND);
-        let mut path = self.path;
-        path[depth.map_or(DEPTH, |depth| depth + 1)..].fill(None);
-        Row {
-            layout: self.layout,
-            reply: self.reply,
-            path,
-            places: self.places,
-            table: PhantomData,
-        }
+        self.place.within(U::KIND).unwrap_or(self.place).row()
     }
 
     /// The rows in a list of this row.
     pub fn below<U: Table>(&self) -> impl Iterator<Item = Row<'a, U>> + use<'a, T, U> {
-        self.rows_of(U::KIND)
+        self.place.below(U::KIND).map(Place::row)
     }
 
     /// Where the value of a column stands in the reply, below its envelope:
     /// `account_details[id=APP].stream_detail[name=ORDERS].state.messages`.
     pub fn path_of(&self, column: &'static Declared) -> String {
-        let mut path = String::new();
-        for (table, row) in self.path.iter().flatten() {
-            if let (Some((_, list)), Some(name)) = (table.list(), tables::name_of(*table)) {
-                let key = self.layout.cell(name).and_then(|at| row.cells.get(at));
-                let key = match key.map(Cell::to_json).unwrap_or_default() {
-                    Json::String(key) => key,
-                    Json::Null => String::new(),
-                    number => number.to_string(),
-                };
-                if table.is_map() {
-                    path += &field(list, &key);
-                } else {
-                    path += &entry(list, name.path, &key);
-                }
-                path.push('.');
-            }
-            if *table == column.table {
-                break;
-            }
-        }
-        path + column.path
+        self.place.within(column.table).unwrap_or(self.place).path() + column.path
     }
 
     /// The endpoint of the reply.

@@ -1,3 +1,5 @@
+use std::sync::Arc;
+
 use jiff::Timestamp;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::Body;
@@ -15,7 +17,7 @@ const REPLY: &str = r#"{"now":"x","config":{"domain":"hub"},"account_details":[
     {"id":"NONE"},"odd",{"id":"B","stream_detail":"odd"},
     {"id":"C","stream_detail":[{"name":"D"},{"name":"E"}]}],"server_id":"N1"}"#;
 
-fn rows(json: &str, layout: &Layout, quota: &Quota) -> Result<ReplyRows, String> {
+fn rows(json: &str, layout: &Arc<Layout>, quota: &Quota) -> Result<ReplyRows, String> {
     let body = Body::new(json.as_bytes());
     let ReadReply { rows, .. } = read(&Endpoint::JSZ, &body, true, layout, quota)?;
     let (table, data) = rows.ok_or("no row")?;
@@ -23,13 +25,13 @@ fn rows(json: &str, layout: &Layout, quota: &Quota) -> Result<ReplyRows, String>
     Ok(ReplyRows { endpoint, server: SmolStr::default(), bare: true, scope: None, table, data })
 }
 
-fn whole<'a>(reply: &'a ReplyRows, layout: &'a Layout) -> Row<'a, JetStream> {
-    Row::whole(reply.table, &reply.data, layout).unwrap()
+fn whole(reply: &ReplyRows) -> Row<'_, JetStream> {
+    Row::whole(reply.table, &reply.data).unwrap()
 }
 
-fn names(reply: &ReplyRows, layout: &Layout) -> Vec<(String, Vec<String>)> {
+fn names(reply: &ReplyRows) -> Vec<(String, Vec<String>)> {
     let text = |value: Result<SmolStr, _>| value.map_or("?".to_owned(), |text| text.to_string());
-    let accounts = whole(reply, layout).below::<Account>();
+    let accounts = whole(reply).below::<Account>();
     let named = accounts.map(|account| {
         let streams = account.below::<Stream>().map(|stream| text(stream.get(stream::NAME)));
         (text(account.get(account::ID)), streams.collect())
@@ -41,14 +43,14 @@ fn names(reply: &ReplyRows, layout: &Layout) -> Vec<(String, Vec<String>)> {
 fn streams_are_read_with_their_accounts_and_all_below_them() {
     let wanted: [&Declared; 3] =
         [consumer::NAME.declared(), stream::SOURCES.declared(), stream::METADATA.declared()];
-    let layout = Layout::new(wanted);
+    let layout = Arc::new(Layout::new(wanted));
     let reply = rows(REPLY, &layout, &Quota::new(100, 100)).unwrap();
     let of = |id: &str, streams: [&str; 3]| {
         let streams = streams.iter().filter(|name| !name.is_empty());
         (id.to_owned(), streams.map(|name| (*name).to_owned()).collect())
     };
-    assert_eq!(names(&reply, &layout), [of("ACC", ["A", "?", "?"]), of("C", ["D", "E", ""])]);
-    let reply = whole(&reply, &layout);
+    assert_eq!(names(&reply), [of("ACC", ["A", "?", "?"]), of("C", ["D", "E", ""])]);
+    let reply = whole(&reply);
     assert_eq!(reply.get(jetstream::DOMAIN).unwrap(), "hub");
     let account = reply.below::<Account>().next().unwrap();
     let stream = account.below::<Stream>().next().unwrap();
@@ -63,7 +65,7 @@ fn streams_are_read_with_their_accounts_and_all_below_them() {
     );
     assert_eq!(consumer.above::<Stream>().get(stream::NAME).unwrap(), "A");
     let kept = consumer.keep();
-    let again: Row<'_, Consumer> = kept.row(&layout).unwrap();
+    let again: Row<'_, Consumer> = kept.row().unwrap();
     assert_eq!(again.get(consumer::NAME).unwrap(), "c");
 }
 
@@ -72,7 +74,7 @@ fn streams_above_the_limit_are_only_counted() {
     let layout = Layout::of_joins();
     let quota = Quota::new(4, 100);
     let reply = rows(REPLY, &layout, &quota).unwrap();
-    assert_eq!(names(&reply, &layout)[1].1, ["D"]);
+    assert_eq!(names(&reply)[1].1, ["D"]);
     assert_eq!(quota.skipped.get(), 1);
     let quota = Quota::new(0, 100);
     rows(REPLY, &layout, &quota).unwrap();
@@ -93,7 +95,7 @@ fn a_list_with_more_members_than_a_stream_can_have_is_empty() {
         let stream = format!(r#"{{"name":"A","cluster":{{"leader":"x","replicas":[{members}]}}}}"#);
         let json = format!(r#"{{"account_details":[{{"id":"A","stream_detail":[{stream}]}}]}}"#);
         let reply = rows(&json, &layout, &Quota::new(9, 100)).unwrap();
-        let account = whole(&reply, &layout).below::<Account>().next().unwrap();
+        let account = whole(&reply).below::<Account>().next().unwrap();
         let stream = account.below::<Stream>().next().unwrap();
         assert_eq!(stream.below::<StreamPeer>().count(), read);
         assert_eq!(stream.get(stream::LEADER).unwrap(), "x");
@@ -104,7 +106,7 @@ fn a_list_with_more_members_than_a_stream_can_have_is_empty() {
 fn other_json_has_no_streams() {
     let layout = Layout::of_joins();
     for json in ["null", "[]", "7", "\"x\"", r#"{"account_details":{}}"#, "{}"] {
-        assert!(names(&rows(json, &layout, &Quota::new(9, 9)).unwrap(), &layout).is_empty());
+        assert!(names(&rows(json, &layout, &Quota::new(9, 9)).unwrap()).is_empty());
     }
     for json in ["", "{", "{} {}", r#"{"config":{"domain":"a","domain":"b"}}"#] {
         assert!(rows(json, &layout, &Quota::new(9, 9)).is_err(), "{json}");
@@ -113,9 +115,9 @@ fn other_json_has_no_streams() {
 
 #[test]
 fn a_value_of_another_type_is_missing_and_an_omitted_zero_is_zero() {
-    let layout = Layout::new([jetstream::NOW.declared()]);
+    let layout = Arc::new(Layout::new([jetstream::NOW.declared()]));
     let reply = rows(r#"{"now":7,"config":{}}"#, &layout, &Quota::new(9, 9)).unwrap();
-    let row = whole(&reply, &layout);
+    let row = whole(&reply);
     let now: Result<Timestamp, _> = row.get(jetstream::NOW);
     assert_eq!(now.unwrap_err().column.name, "NOW");
     assert_eq!(row.get(jetstream::DOMAIN).unwrap(), "");

@@ -1,174 +1,148 @@
 //! Joins the reports of all servers into streams.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use foldhash::fast::RandomState;
 use smol_str::SmolStr;
 
 use super::accounts::{Accounts, Conflict};
 use super::replicas::{self, StreamReport};
+use super::report::{filled, group};
 use super::servers::Servers;
 use super::{Doubt, StreamKey, Streams};
 use crate::census::Census;
-use crate::epoch::{JszRecord, ReportedStream, ServerIdentity, Tables};
+use crate::epoch::{JszRecord, Tables};
+use crate::rows::tables::stream;
 
-/// Reports of one stream, by the id of the server.
-type Reports<'a> = BTreeMap<SmolStr, Vec<StreamReport<'a>>>;
+/// Account and name of a stream.
+type Name<'a> = (&'a SmolStr, &'a SmolStr);
+
+/// Domain and cluster of a stream.
+type Home<'a> = (Option<&'a SmolStr>, Option<&'a SmolStr>);
+
+/// The reports of the streams that have one name in one account.
+type Namesakes<'a> = BTreeMap<Home<'a>, Vec<StreamReport<'a>>>;
 
 pub(super) fn join(tables: &Tables<'_>, census: &Census) -> Streams {
+    let mut all = Streams { beyond: tables.streams_beyond(), ..Streams::default() };
     let (servers, accounts) = (Servers::of(tables, census), Accounts::of(tables.jsz()));
-    let mut joining = Joining {
-        servers: &servers,
-        accounts: &accounts,
-        joined: BTreeMap::new(),
-        without_domain: Vec::new(),
-        doubts: BTreeMap::new(),
+    let mut senders = Vec::new();
+    for record in tables.jsz().iter().filter(|record| record.streams > 0) {
+        match servers.find(record) {
+            Ok(sender) => senders.push(sender),
+            Err(ids) => all.doubt(unknown_server(record, ids), record.streams),
+        }
+    }
+    let reports = senders
+        .iter()
+        .flat_map(|sender| sender.record.rows().map(move |row| StreamReport { sender, row }));
+    let mut streams = Vec::new();
+    for (name, reports) in by_name(reports, &accounts, &mut all) {
+        for ((domain, cluster), mut reports) in by_home(name, reports, &mut all) {
+            let (stream, doubts) = replicas::stream(&mut reports, &servers);
+            for doubt in doubts {
+                all.doubt(doubt, 1);
+            }
+            let (account, name) = (name.0.clone(), name.1.clone());
+            let (domain, cluster) = (domain.cloned(), cluster.cloned());
+            streams.push((StreamKey { account, domain, cluster, name }, stream));
+        }
+    }
+    Streams { streams: streams.into_iter().collect(), ..all }
+}
+
+impl Streams {
+    fn doubt(&mut self, doubt: Doubt, reports: u64) {
+        self.not_joined += if doubt.leaves_out() { reports } else { 0 };
+        *self.doubts.entry(doubt).or_default() += reports;
+    }
+}
+
+/// Groups reports by account and name, in the order of these.
+fn by_name<'a>(
+    reports: impl Iterator<Item = StreamReport<'a>>,
+    accounts: &Accounts<'a>,
+    all: &mut Streams,
+) -> Vec<(Name<'a>, Vec<StreamReport<'a>>)> {
+    let mut named: HashMap<Name<'_>, Vec<_>, RandomState> = HashMap::default();
+    for report in reports {
+        match name(report, accounts) {
+            Ok(name) => named.entry(name).or_default().push(report),
+            Err(doubt) => all.doubt(doubt, 1),
+        }
+    }
+    let mut named: Vec<_> = named.into_iter().collect();
+    named.sort_by_cached_key(|((account, name), _)| (account.as_str(), name.as_str()));
+    named
+}
+
+fn name<'a>(report: StreamReport<'a>, accounts: &Accounts<'a>) -> Result<Name<'a>, Doubt> {
+    let StreamReport { sender, row } = report;
+    let (Some(name), Some(account)) = (filled(row, stream::NAME), accounts.id(row)) else {
+        return Err(Doubt::Nameless { server: report.server().clone() });
     };
-    for record in tables.jsz() {
-        joining.add_record(record);
+    match sender.record.filed.then(|| accounts.conflict(row)).flatten() {
+        Some(Conflict::Reported(reported)) => {
+            Err(Doubt::Misfiled { stream: name.clone(), account: account.clone(), reported })
+        }
+        Some(Conflict::Filed(accounts)) => Err(Doubt::Accounts { stream: name.clone(), accounts }),
+        None => Ok((account, name)),
     }
-    joining.add_without_domain();
-    joining.merge_moving_streams();
-    joining.finish(tables.streams_beyond())
 }
 
-struct Joining<'a> {
-    servers: &'a Servers,
-    accounts: &'a Accounts,
-    joined: BTreeMap<StreamKey, Reports<'a>>,
-    /// Reports of servers whose domain is unknown.
-    without_domain: Vec<(StreamKey, SmolStr, StreamReport<'a>)>,
-    doubts: BTreeMap<Doubt, u64>,
+fn home<'a>(report: &StreamReport<'a>) -> Home<'a> {
+    (report.sender.domain, filled(report.row, stream::CLUSTER).or(report.sender.cluster))
 }
 
-impl<'a> Joining<'a> {
-    fn doubt(&mut self, doubt: Doubt) {
-        *self.doubts.entry(doubt).or_default() += 1;
+/// Tells the streams of one name apart. The report of a server whose domain is unknown belongs to the stream of
+/// the same cluster. If there is one in several domains, nothing shows which is right.
+fn by_home<'a>(name: Name<'_>, reports: Vec<StreamReport<'a>>, all: &mut Streams) -> Namesakes<'a> {
+    let mut streams = Namesakes::new();
+    let mut homes = reports.iter().map(home);
+    if let Some(only) = homes.next().filter(|first| homes.all(|other| other == *first)) {
+        streams.insert(only, reports);
+        return streams;
     }
-
-    fn add_record(&mut self, record: &'a JszRecord) {
-        let server = match self.servers.find(record) {
-            Ok(server) => server,
-            Err(ids) => {
-                let doubt = unknown_server(record, ids);
-                record.streams.iter().for_each(|_| self.doubt(doubt.clone()));
-                return;
-            }
-        };
-        for stream in &record.streams {
-            if let Err(doubt) = self.add_stream(record, stream, &server) {
-                self.doubt(doubt);
-            }
-        }
+    let mut domains: BTreeMap<Option<&SmolStr>, BTreeSet<&SmolStr>> = BTreeMap::new();
+    for (domain, cluster) in reports.iter().map(home) {
+        domains.entry(cluster).or_default().extend(domain);
     }
-
-    fn add_stream(
-        &mut self,
-        record: &'a JszRecord,
-        stream: &'a Arc<ReportedStream>,
-        server: &ServerIdentity,
-    ) -> Result<(), Doubt> {
-        let (Some(name), Some(account)) = (stream.name.clone(), self.accounts.id(stream)) else {
-            return Err(Doubt::Nameless { server: server.id.clone() });
-        };
-        match record.filed.then(|| self.accounts.conflict(stream)).flatten() {
-            Some(Conflict::Reported(reported)) => {
-                return Err(Doubt::Misfiled { stream: name, account, reported });
-            }
-            Some(Conflict::Filed(accounts)) => {
-                return Err(Doubt::Accounts { stream: name, accounts });
-            }
-            None => {}
-        }
-        let cluster = stream.cluster.clone().or_else(|| server.cluster.clone());
-        let key = StreamKey { account, domain: server.domain.clone(), cluster, name };
-        let report = StreamReport { record, stream };
-        if key.domain.is_none() {
-            self.without_domain.push((key, server.id.clone(), report));
+    for report in reports {
+        let (domain, cluster) = home(&report);
+        let known = &domains[&cluster];
+        if domain.is_none() && known.len() > 1 {
+            let (account, stream, server) =
+                (name.0.clone(), name.1.clone(), report.server().clone());
+            let domains = known.iter().copied().cloned().collect();
+            all.doubt(Doubt::Domains { stream, account, server, domains }, 1);
         } else {
-            self.add_report(key, server.id.clone(), report);
+            streams.entry((domain.or(known.first().copied()), cluster)).or_default().push(report);
         }
-        Ok(())
     }
+    merge_moving(&mut streams);
+    streams
+}
 
-    fn add_report(&mut self, key: StreamKey, server: SmolStr, report: StreamReport<'a>) {
-        self.joined.entry(key).or_default().entry(server).or_default().push(report);
+/// Merges the reports of a stream that moves between clusters. Its replicas in both clusters
+/// share one Raft group. The stream belongs to the cluster of its leader.
+fn merge_moving(streams: &mut Namesakes<'_>) {
+    let mut groups: Vec<(&SmolStr, Home<'_>)> = Vec::new();
+    for (home, reports) in &*streams {
+        groups.extend(reports.iter().filter_map(|report| Some((group(report.row)?, *home))));
     }
-
-    /// Adds the reports of servers whose domain is unknown to the stream of the same name, account
-    /// and cluster. If there is one in several domains, nothing shows which is right.
-    fn add_without_domain(&mut self) {
-        let rest = std::mem::take(&mut self.without_domain);
-        if rest.is_empty() {
-            return;
-        }
-        let mut domains: BTreeMap<StreamKey, BTreeSet<SmolStr>> = BTreeMap::new();
-        for key in self.joined.keys() {
-            let domain = key.domain.clone();
-            let anywhere = StreamKey { domain: None, ..key.clone() };
-            domains.entry(anywhere).or_default().extend(domain);
-        }
-        for (key, server, report) in rest {
-            match domains.get(&key) {
-                Some(known) if known.len() > 1 => self.doubt(Doubt::Domains {
-                    stream: key.name,
-                    account: key.account,
-                    server,
-                    domains: known.clone(),
-                }),
-                known => {
-                    let domain = known.and_then(BTreeSet::first).cloned();
-                    self.add_report(StreamKey { domain, ..key }, server, report);
-                }
+    groups.sort_unstable();
+    groups.dedup();
+    let by_group = groups.chunk_by(|(a, (of_a, _)), (b, (of_b, _))| (a, of_a) == (b, of_b));
+    for moving in by_group.filter(|homes| homes.len() > 1) {
+        let homes = || moving.iter().map(|(_, home)| *home);
+        let led = homes()
+            .find(|home| streams.get(home).into_iter().flatten().any(StreamReport::names_itself));
+        let target = led.unwrap_or(moving[0].1);
+        for home in homes().filter(|home| *home != target) {
+            if let Some(reports) = streams.remove(&home) {
+                streams.entry(target).or_default().extend(reports);
             }
         }
-    }
-
-    /// Merges the reports of a stream that moves between clusters. Its replicas in both clusters
-    /// share one Raft group. The stream belongs to the cluster of its leader.
-    fn merge_moving_streams(&mut self) {
-        let mut by_group: BTreeMap<(StreamKey, &SmolStr), BTreeSet<StreamKey>> = BTreeMap::new();
-        for (key, reports) in &self.joined {
-            let anywhere = StreamKey { cluster: None, ..key.clone() };
-            for report in reports.values().flatten() {
-                let Some(group) = &report.stream.group else { continue };
-                by_group.entry((anywhere.clone(), group)).or_default().insert(key.clone());
-            }
-        }
-        let moving: Vec<BTreeSet<StreamKey>> =
-            by_group.into_values().filter(|keys| keys.len() > 1).collect();
-        for keys in moving {
-            let led = keys.iter().find(|key| self.has_leader(key));
-            let Some(target) = led.or(keys.first()).cloned() else { continue };
-            for key in keys.iter().filter(|key| **key != target) {
-                for (server, reports) in self.joined.remove(key).unwrap_or_default() {
-                    let merged = self.joined.entry(target.clone()).or_default();
-                    merged.entry(server).or_default().extend(reports);
-                }
-            }
-        }
-    }
-
-    fn has_leader(&self, key: &StreamKey) -> bool {
-        self.joined.get(key).into_iter().flatten().any(|(server, reports)| {
-            let name = self.servers.name(server);
-            name.is_some() && reports.iter().any(|report| report.stream.leader.as_ref() == name)
-        })
-    }
-
-    fn finish(self, beyond: u64) -> Streams {
-        let Self { servers, joined, mut doubts, .. } = self;
-        let not_joined =
-            doubts.iter().filter(|(doubt, _)| doubt.leaves_out()).map(|(_, count)| count).sum();
-        let mut streams = BTreeMap::new();
-        for (key, reports) in joined {
-            let (stream, stream_doubts) = replicas::stream(&reports, servers);
-            for doubt in stream_doubts {
-                *doubts.entry(doubt).or_default() += 1;
-            }
-            streams.insert(key, stream);
-        }
-        Streams { streams, not_joined, doubts, beyond }
     }
 }
 

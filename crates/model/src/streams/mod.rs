@@ -16,20 +16,22 @@ mod accounts;
 mod doubt;
 mod join;
 mod replicas;
+mod report;
 mod servers;
 #[cfg(test)]
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use smol_str::SmolStr;
 
 pub use doubt::Doubt;
+pub use report::{ReportedReplica, ReportedStream};
 
 use crate::census::Census;
-use crate::epoch::{ReportedReplica, ReportedStream, Tables};
-use crate::rows::KeptRow;
+use crate::epoch::Tables;
+use crate::rows::tables::{self, stream};
+use crate::rows::{KeptRow, Row};
 
 /// Everything one epoch says about streams.
 #[derive(Clone, Debug, Default)]
@@ -83,11 +85,9 @@ pub struct Replica {
     pub cluster: Option<SmolStr>,
     /// Whether it reports itself as the leader; `None` if its name is unknown or shared.
     pub leads: Option<bool>,
-    /// The latest report of its server.
-    pub report: Arc<ReportedStream>,
     /// How many reports of its server there are.
     pub reports: u64,
-    /// The row of that report.
+    /// The row of the latest one.
     pub row: KeptRow,
     /// Whether that report came without an envelope.
     pub bare: bool,
@@ -126,27 +126,49 @@ impl Streams {
     }
 }
 
+impl Replica {
+    /// The latest report of its server.
+    pub fn report(&self) -> ReportedStream {
+        self.row.row().map(ReportedStream::of).unwrap_or_default()
+    }
+
+    /// Name of the server that it takes for the leader.
+    pub fn leader(&self) -> Option<&SmolStr> {
+        report::filled(self.row()?, stream::LEADER)
+    }
+
+    /// How many replicas it says there should be.
+    pub fn configured(&self) -> Option<u64> {
+        self.row()?.get(stream::REPLICAS).ok()
+    }
+
+    fn row(&self) -> Option<Row<'_, tables::Stream>> {
+        self.row.row()
+    }
+}
+
 impl Stream {
     /// The names of leaders that replicas report, each with the ids of their servers. A healthy
     /// stream has one leader. Replicas that see no leader are under `None`.
     pub fn leaders(&self) -> BTreeMap<Option<&str>, BTreeSet<&str>> {
-        self.group_by(|report| report.leader.as_deref())
+        self.group_by(|replica| replica.leader().map(SmolStr::as_str))
     }
 
     /// The configured numbers of replicas, each with the ids of the servers that report it.
     pub fn configured(&self) -> BTreeMap<Option<u64>, BTreeSet<&str>> {
-        self.group_by(|report| report.configured)
+        self.group_by(Replica::configured)
     }
 
     /// The Raft groups, each with the ids of the servers that report it. There are several if the
     /// stream was created again, or if two streams were joined by mistake.
     pub fn groups(&self) -> BTreeMap<Option<&str>, BTreeSet<&str>> {
-        self.group_by(|report| report.group.as_deref())
+        self.group_by(|replica| report::group(replica.row()?).map(SmolStr::as_str))
     }
 
     /// The lowest and the highest last sequence that replicas report.
     pub fn last_seq(&self) -> Option<(u64, u64)> {
-        let seqs = || self.replicas.iter().filter_map(|replica| replica.report.last_seq);
+        let seqs =
+            || self.replicas.iter().filter_map(|replica| replica.row()?.get(stream::LAST_SEQ).ok());
         Some((seqs().min()?, seqs().max()?))
     }
 
@@ -158,11 +180,11 @@ impl Stream {
     /// Ids of the servers of all replicas, by a value in their reports.
     fn group_by<'a, T: Ord>(
         &'a self,
-        value: impl Fn(&'a ReportedStream) -> T,
+        value: impl Fn(&'a Replica) -> T,
     ) -> BTreeMap<T, BTreeSet<&'a str>> {
         let mut groups: BTreeMap<T, BTreeSet<&str>> = BTreeMap::new();
         for replica in &self.replicas {
-            groups.entry(value(&replica.report)).or_default().insert(&replica.server);
+            groups.entry(value(replica)).or_default().insert(&replica.server);
         }
         groups
     }

@@ -1,81 +1,81 @@
 //! Makes the replicas of one stream from the reports of its servers.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use smol_str::SmolStr;
 
-use super::servers::Servers;
+use super::report::{ReportedReplica, account_name, filled};
+use super::servers::{Sender, Servers};
 use super::{Doubt, Replica, SilentReplica, Stream};
-use crate::epoch::{JszRecord, ReportedReplica, ReportedStream};
-use crate::rows::KeptRow;
+use crate::rows::Row;
+use crate::rows::tables::{self, Peer, StreamPeer, stream};
 
 /// A stream in a reply or a file.
 #[derive(Clone, Copy)]
 pub(super) struct StreamReport<'a> {
-    pub(super) record: &'a JszRecord,
-    pub(super) stream: &'a Arc<ReportedStream>,
+    pub(super) sender: &'a Sender<'a>,
+    pub(super) row: Row<'a, tables::Stream>,
 }
 
-/// Makes a stream from the reports of its servers, by server id.
+impl<'a> StreamReport<'a> {
+    /// Id of its server.
+    pub(super) fn server(&self) -> &'a SmolStr {
+        &self.sender.record.server.id
+    }
+
+    /// Whether the leader has the name of its server. Reports do not have the id of the leader.
+    pub(super) fn names_itself(&self) -> bool {
+        self.sender.name.is_some() && filled(self.row, stream::LEADER) == self.sender.name
+    }
+}
+
+/// Makes a stream from the reports of its servers.
 pub(super) fn stream(
-    reports: &BTreeMap<SmolStr, Vec<StreamReport<'_>>>,
+    reports: &mut [StreamReport<'_>],
     servers: &Servers,
 ) -> (Stream, BTreeSet<Doubt>) {
     let mut doubts = BTreeSet::new();
-    let mut replicas: Vec<Replica> = Vec::new();
-    for (server, reports) in reports {
-        let Some(StreamReport { record, stream: report }) = latest(reports) else { continue };
-        let (name, cluster) = servers.name_and_cluster(server);
-        let (leads, doubt) = leads(report, name.as_ref(), cluster.as_ref(), servers);
-        doubts.extend(doubt);
-        let row = KeptRow { reply: Arc::clone(&record.rows), places: report.places };
-        let (server, report) = (server.clone(), Arc::clone(report));
-        let reports = reports.len() as u64;
-        let bare = record.server.bare;
-        replicas.push(Replica { server, name, cluster, leads, report, reports, row, bare });
+    reports.sort_by_key(|report| (report.sender.name, report.server()));
+    let mut replicas = Vec::with_capacity(reports.len());
+    for of_server in reports.chunk_by(|one, next| one.server() == next.server()) {
+        let Some(report) = latest(of_server) else { continue };
+        replicas.push(Replica {
+            server: report.server().clone(),
+            bare: report.sender.record.server.bare,
+            name: report.sender.name.cloned(),
+            cluster: report.sender.cluster.cloned(),
+            leads: leads(report, &mut doubts),
+            reports: of_server.len() as u64,
+            row: report.row.keep(),
+        });
     }
-    replicas.sort_by(|a, b| (&a.name, &a.server).cmp(&(&b.name, &b.server)));
     let silent = silent(&replicas, servers);
-    let account_name = account_name(reports);
-    let mut stream = Stream { account_name, replicas, silent, unlisted: 0 };
-    stream.unlisted = unlisted(&stream);
-    (stream, doubts)
+    let account_name = reports.iter().find_map(|report| account_name(report.row)).cloned();
+    let unlisted = configured(&replicas).saturating_sub((replicas.len() + silent.len()) as u64);
+    (Stream { account_name, replicas, silent, unlisted }, doubts)
 }
 
 /// The report that counts: the latest reply of the server, or a file of an archive if there is no
 /// reply.
 fn latest<'a>(reports: &[StreamReport<'a>]) -> Option<StreamReport<'a>> {
     let latest = reports.iter().max_by_key(|report| {
-        let record = report.record;
+        let record = report.sender.record;
         (!record.filed, record.arrival_us)
     });
     latest.copied()
 }
 
-/// The display name of the account. Only replies have it; files of an archive have the id.
-fn account_name(reports: &BTreeMap<SmolStr, Vec<StreamReport<'_>>>) -> Option<SmolStr> {
-    reports.values().flatten().find_map(|report| report.stream.account_name.clone())
-}
-
-/// Whether a server reports itself as the leader. Reports have the leader's name, not its id.
-fn leads(
-    report: &ReportedStream,
-    name: Option<&SmolStr>,
-    cluster: Option<&SmolStr>,
-    servers: &Servers,
-) -> (Option<bool>, Option<Doubt>) {
-    let Some(leader) = &report.leader else { return (Some(false), None) };
-    let Some(name) = name else { return (None, None) };
-    if leader != name {
-        return (Some(false), None);
+/// Whether a server reports itself as the leader.
+fn leads(report: StreamReport<'_>, doubts: &mut BTreeSet<Doubt>) -> Option<bool> {
+    let Sender { name, cluster, namesakes, .. } = report.sender;
+    let Some(leader) = filled(report.row, stream::LEADER) else { return Some(false) };
+    let is_named = leader == (*name)?;
+    if !is_named || namesakes.len() < 2 {
+        return Some(is_named);
     }
-    let ids = servers.with_name(leader, cluster);
-    if ids.len() < 2 {
-        return (Some(true), None);
-    }
-    let (leader, cluster) = (leader.clone(), cluster.cloned());
-    (None, Some(Doubt::SharedLeader { leader, cluster, ids }))
+    let ids = namesakes.iter().copied().cloned().collect();
+    doubts.insert(Doubt::SharedLeader { leader: leader.clone(), cluster: cluster.cloned(), ids });
+    None
 }
 
 /// Replicas that other members list and whose servers do not report the stream. If the leader
@@ -85,34 +85,30 @@ fn silent(replicas: &[Replica], servers: &Servers) -> Vec<SilentReplica> {
     if replicas.iter().any(|replica| replica.name.is_none()) {
         return Vec::new();
     }
-    let leading: Vec<&Replica> = replicas.iter().filter(|r| r.leads == Some(true)).collect();
-    let mut listed: BTreeMap<&SmolStr, Option<&ReportedReplica>> = BTreeMap::new();
-    for member in leading.iter().flat_map(|replica| &replica.report.members) {
-        listed.insert(&member.name, Some(member));
-    }
-    for replica in replicas.iter().filter(|_| leading.is_empty()) {
-        let members = replica.report.members.iter().map(|member| &member.name);
-        listed.extend(members.chain(&replica.report.leader).map(|name| (name, None)));
-    }
-    for replica in replicas {
-        if let Some(name) = &replica.name {
-            listed.remove(name);
+    let is_led = replicas.iter().any(|replica| replica.leads == Some(true));
+    let telling = replicas.iter().filter(|replica| !is_led || replica.leads == Some(true));
+    let mut silent = BTreeMap::new();
+    for row in telling.filter_map(|replica| replica.row.row::<tables::Stream>()) {
+        let peers =
+            row.below().map(|peer| (filled(peer, StreamPeer::NAME), is_led.then_some(peer)));
+        let leader = filled(row, stream::LEADER).filter(|_| !is_led);
+        for (name, peer) in peers.chain([(leader, None)]) {
+            let reporting = || replicas.binary_search_by_key(&name, |one| one.name.as_ref());
+            if let Some(name) = name.filter(|_| reporting().is_err()) {
+                silent.insert(name, peer);
+            }
         }
     }
-    let silent = listed.into_iter().map(|(name, by_leader)| SilentReplica {
+    let silent = silent.into_iter().map(|(name, peer)| SilentReplica {
         name: name.clone(),
         server: servers.unique_id(name),
-        by_leader: by_leader.cloned(),
+        by_leader: peer.and_then(ReportedReplica::of),
     });
     silent.collect()
 }
 
-/// How many configured replicas are neither reported nor listed; 0 if reports differ in how many
-/// there should be.
-fn unlisted(stream: &Stream) -> u64 {
-    let configured = stream.configured();
-    let mut numbers = configured.keys().flatten();
-    let (Some(wanted), None) = (numbers.next(), numbers.next()) else { return 0 };
-    let known = (stream.replicas.len() + stream.silent.len()) as u64;
-    wanted.saturating_sub(known)
+/// How many replicas there should be; 0 if reports differ in that.
+fn configured(replicas: &[Replica]) -> u64 {
+    let mut numbers = replicas.iter().filter_map(Replica::configured);
+    numbers.next().filter(|first| numbers.all(|other| other == *first)).unwrap_or(0)
 }

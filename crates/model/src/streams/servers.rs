@@ -19,6 +19,17 @@ pub(super) struct Servers {
     expected: BTreeMap<SmolStr, BTreeSet<SmolStr>>,
 }
 
+/// The server that a record is from.
+pub(super) struct Sender<'a> {
+    pub(super) record: &'a JszRecord,
+    pub(super) domain: Option<&'a SmolStr>,
+    pub(super) cluster: Option<&'a SmolStr>,
+    /// Its name, if it answered under one.
+    pub(super) name: Option<&'a SmolStr>,
+    /// Ids of all servers of its cluster that have this name.
+    pub(super) namesakes: Vec<&'a SmolStr>,
+}
+
 impl Servers {
     pub(super) fn of(tables: &Tables<'_>, census: &Census) -> Self {
         let mut servers = Self::default();
@@ -72,14 +83,18 @@ impl Servers {
 
     /// The server that a record is from. Fails with the ids of the servers that fit its name and
     /// cluster, if the record has no id.
-    pub(super) fn find(&self, record: &JszRecord) -> Result<ServerIdentity, BTreeSet<SmolStr>> {
+    pub(super) fn find<'a>(
+        &'a self,
+        record: &'a JszRecord,
+    ) -> Result<Sender<'a>, BTreeSet<SmolStr>> {
         let server = &record.server;
         if !server.id.is_empty() {
-            let known = self.known.get(&server.id).cloned();
-            return Ok(known.unwrap_or_else(|| ServerIdentity {
-                domain: record.domain.clone(),
-                ..ServerIdentity::clone(server)
-            }));
+            let known = self.known.get(&server.id);
+            let name = known.and_then(|known| known.name.as_ref());
+            let cluster = known.unwrap_or(server).cluster.as_ref();
+            let domain = known.map_or(&record.domain, |known| &known.domain).as_ref();
+            let namesakes = name.map(|name| self.with_name(name, cluster)).unwrap_or_default();
+            return Ok(Sender { record, domain, cluster, name, namesakes });
         }
         let fitting = server.name.as_ref().and_then(|name| self.answered.get(name));
         let in_cluster = |id: &&SmolStr| {
@@ -89,21 +104,12 @@ impl Servers {
         Err(fitting.into_iter().flatten().filter(in_cluster).cloned().collect())
     }
 
-    pub(super) fn name(&self, server: &str) -> Option<&SmolStr> {
-        self.known.get(server)?.name.as_ref()
-    }
-
-    pub(super) fn name_and_cluster(&self, server: &str) -> (Option<SmolStr>, Option<SmolStr>) {
-        let known = self.known.get(server).cloned().unwrap_or_default();
-        (known.name, known.cluster)
-    }
-
     /// Ids of the servers of a cluster that answered and have a name.
-    pub(super) fn with_name(&self, name: &str, cluster: Option<&SmolStr>) -> BTreeSet<SmolStr> {
+    fn with_name(&self, name: &str, cluster: Option<&SmolStr>) -> Vec<&SmolStr> {
         let ids = self.answered.get(name).into_iter().flatten();
         let of_cluster =
             |id: &&SmolStr| self.known.get(*id).and_then(|k| k.cluster.as_ref()) == cluster;
-        ids.filter(of_cluster).cloned().collect()
+        ids.filter(of_cluster).collect()
     }
 
     /// The id of the server with a name, if only one has it. Servers that answered come first:

@@ -1,11 +1,12 @@
 //! Texts of doubts, and methods of streams. Joins are tested on recordings, in
 //! `tests/tests/recorded/streams`.
 
-use std::sync::Arc;
-
-use crate::rows::KeptRow;
+use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_snapshot::format::Body;
+use serde_json::{Value, json};
 
 use super::*;
+use crate::rows::{self, Layout, Quota};
 
 fn ids(count: usize) -> BTreeSet<SmolStr> {
     (0..count).map(|n| SmolStr::from(format!("N{n}"))).collect()
@@ -33,32 +34,38 @@ fn the_empty_domain_is_shown_as_none() {
     assert!(text.contains("in several: none, hub;"), "{text}");
 }
 
-fn replica(server: &str, report: ReportedStream) -> Replica {
+fn replica(server: &str, report: &Value) -> Replica {
+    let reply = json!({ "account_details": [{ "stream_detail": [report] }] }).to_string();
+    let (body, quota) = (Body::new(reply.as_bytes()), Quota::new(9, 9));
+    let read = rows::read(&Endpoint::JSZ, &body, true, &Layout::of_joins(), &quota);
+    let (table, rows) = read.unwrap().rows.unwrap();
+    let account =
+        Row::<tables::JetStream>::of_reply(table, &rows).below::<tables::Account>().next();
     Replica {
         server: server.into(),
         name: Some(server.into()),
         cluster: None,
         leads: None,
-        report: Arc::new(report),
         reports: 1,
-        row: KeptRow::default(),
+        row: account.unwrap().below::<tables::Stream>().next().unwrap().keep(),
         bare: false,
     }
 }
 
 #[test]
 fn a_stream_differs_if_its_replicas_report_different_values() {
-    let report = |leader: &str, configured, last_seq| ReportedStream {
-        leader: Some(leader.into()),
-        configured,
-        last_seq,
-        ..ReportedStream::default()
+    let report = |leader: &str, configured: Option<u64>, last_seq: Option<u64>| {
+        json!({
+            "cluster": { "leader": leader },
+            "config": { "num_replicas": configured },
+            "state": { "last_seq": last_seq },
+        })
     };
-    let stream = |reports: [ReportedStream; 2]| Stream {
+    let stream = |reports: [Value; 2]| Stream {
         replicas: reports
             .into_iter()
             .zip(["a", "b"])
-            .map(|(report, name)| replica(name, report))
+            .map(|(report, name)| replica(name, &report))
             .collect(),
         ..Stream::default()
     };
@@ -67,5 +74,5 @@ fn a_stream_differs_if_its_replicas_report_different_values() {
     assert!(stream([report("a", Some(2), None), report("b", Some(2), None)]).differs());
     let lacking = stream([report("a", Some(2), Some(u64::MAX)), report("a", None, Some(0))]);
     assert_eq!((lacking.differs(), lacking.last_seq()), (true, Some((0, u64::MAX))));
-    assert_eq!(stream([ReportedStream::default(), ReportedStream::default()]).last_seq(), None);
+    assert_eq!(stream([json!({}), json!({})]).last_seq(), None);
 }

@@ -110,7 +110,8 @@ impl<'a> Body<'a> {
         &self,
         read: impl Fn(&'a str) -> Result<T, serde_json::Error>,
     ) -> Result<T, serde_json::Error> {
-        let text = std::str::from_utf8(self.bytes).map_err(serde::de::Error::custom)?;
+        let text = json::utf8(self.bytes).map_or_else(|| std::str::from_utf8(self.bytes), Ok);
+        let text = text.map_err(serde::de::Error::custom)?;
         read(text).or_else(|error| match self.in_whole_line() {
             Some(raw) if raw.get().len() != self.bytes.len() => read(raw.get()),
             _ => Err(error),

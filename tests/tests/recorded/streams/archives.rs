@@ -56,7 +56,7 @@ fn archives_of_every_release_have_the_same_streams() {
                 let seqs = orders.last_seq().unwrap();
                 assert!(seqs.0 == seqs.1 && seqs.0 > 0, "{seqs:?}");
                 assert!(orders.replicas.iter().all(|replica| replica.reports == reports));
-                assert!(orders.replicas.iter().all(|r| r.report.configured == Some(3)));
+                assert!(orders.replicas.iter().all(|r| r.report().configured == Some(3)));
                 let events = stream(&streams, "APP", "", "EVENTS");
                 assert_eq!((events.replicas.len(), leading(events).len()), (1, 1));
             }
@@ -138,7 +138,7 @@ fn each_replica_reports_the_contents_of_its_stream() {
         assert_eq!(fact["used"], share);
         let epoch = span(fact, streams.len()).start;
         let full = stream(&streams[epoch], "APP", "", "FULL");
-        let used: Vec<u64> = full.replicas.iter().map(|r| r.report.messages.unwrap()).collect();
+        let used: Vec<u64> = full.replicas.iter().map(|r| r.report().messages.unwrap()).collect();
         assert_eq!(used, [if share < 1.0 { 190 } else { 200 }; 3], "epoch {epoch}");
     }
     let watched = fact(&expected, "stream_metadata", "stream", "WATCHED");
@@ -146,7 +146,8 @@ fn each_replica_reports_the_contents_of_its_stream() {
         let is_empty = span(watched, 6).contains(&index);
         let watched = stream(streams, "APP", "", "WATCHED");
         for replica in &watched.replicas {
-            let seqs = (replica.report.messages, replica.report.first_seq, replica.report.last_seq);
+            let seqs =
+                (replica.report().messages, replica.report().first_seq, replica.report().last_seq);
             let (messages, first) = if is_empty { (0, 61) } else { (60, 1) };
             assert_eq!(seqs, (Some(messages), Some(first), Some(60)), "epoch {index}");
         }

@@ -115,7 +115,7 @@ fn of_two_reports_by_one_server_the_last_counts() {
     let streams = only(&recording.open());
     assert_eq!(counts(&streams), [3, 7, 0, 0, 0]);
     let a1 = &stream(&streams, "APP", "", "ORDERS").replicas[0];
-    assert_eq!((a1.reports, a1.report.last_seq), (2, Some(12)));
+    assert_eq!((a1.reports, a1.report().last_seq), (2, Some(12)));
 }
 
 #[test]
@@ -134,7 +134,7 @@ fn large_numbers_stay_exact() {
     let streams = only(&recording.open());
     let orders = stream(&streams, "APP", "", "ORDERS");
     assert_eq!(orders.last_seq(), Some((10, u64::MAX)));
-    assert_eq!(orders.replicas[0].report.messages, Some(u64::MAX - 1));
+    assert_eq!(orders.replicas[0].report().messages, Some(u64::MAX - 1));
     // Sums are capped at the maximum.
     assert_eq!((orders.unlisted, streams.unlisted()), (u64::MAX - 3, u64::MAX));
 }
@@ -155,8 +155,8 @@ fn an_invalid_field_affects_only_itself() {
             let streams = only(&recording.open());
             assert_eq!(counts(&streams), [3, 7, 0, 0, 0], "{field}: {odd:?}");
             let a2 = &stream(&streams, "APP", "", "ORDERS").replicas[1];
-            assert_eq!(a2.report.last_seq.is_none(), field == "state", "{field}: {odd:?}");
-            assert_eq!(a2.report.configured.is_none(), field == "config", "{field}: {odd:?}");
+            assert_eq!(a2.report().last_seq.is_none(), field == "state", "{field}: {odd:?}");
+            assert_eq!(a2.report().configured.is_none(), field == "config", "{field}: {odd:?}");
             assert_eq!(a2.leads, Some(false));
         }
     }
@@ -172,7 +172,7 @@ fn an_invalid_cluster_leaves_the_leader_unknown() {
         assert_eq!(counts(&streams), [3, 7, 0, 0, 0], "{odd}");
         let orders = stream(&streams, "APP", "", "ORDERS");
         assert_eq!(
-            (orders.replicas[1].report.leader.as_deref(), leading(orders)),
+            (orders.replicas[1].report().leader.as_deref(), leading(orders)),
             (None, vec!["a1"])
         );
     }

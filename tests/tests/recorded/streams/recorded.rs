@@ -35,14 +35,14 @@ fn the_leader_reports_the_state_of_its_followers() {
     let streams = streams(&intake.epochs[0]);
     let orders = stream(&streams, "APP", "", "ORDERS");
     let leader = orders.replicas.iter().find(|replica| replica.leads == Some(true)).unwrap();
-    let seen: Vec<_> =
-        leader.report.members.iter().map(|m| (m.name.as_str(), m.current, m.lag)).collect();
+    let report = leader.report();
+    let seen: Vec<_> = report.members.iter().map(|m| (m.name.as_str(), m.current, m.lag)).collect();
     assert_eq!(seen, [("a2", Some(true), None), ("a3", Some(false), Some(13))]);
 }
 
 /// Numbers of reported streams and of their replies.
 fn reports(epoch: &Epoch) -> [usize; 2] {
-    [epoch.jsz.iter().map(|record| record.streams.len()).sum(), epoch.jsz.len()]
+    [epoch.jsz.iter().map(|record| usize::try_from(record.streams).unwrap()).sum(), epoch.jsz.len()]
 }
 
 /// For a check that does not declare JSZ, no streams are joined or read.
@@ -74,7 +74,7 @@ fn one_saved_reply_has_one_replica_of_each_stream() {
         let [replica] = &orders.replicas[..] else { panic!("{orders:?}") };
         assert_eq!((&replica.name, replica.leads, orders.unlisted), (&None, None, 2));
         assert_eq!(
-            (replica.report.leader.as_deref(), replica.report.members.len()),
+            (replica.report().leader.as_deref(), replica.report().members.len()),
             (Some("a1"), 2)
         );
         assert_eq!(stream(&streams, "OPS", "", "EVENTS").last_seq(), Some((1, 1)));

@@ -100,7 +100,7 @@ fn refused(account: &Seen<'_, AccountDetail>, at: &Judging<'_>) -> Vec<Fact> {
     };
     let pages = account.context().closed.iter();
     let rows = pages.flat_map(|told| {
-        let page = account.read::<ClosedPage>(told).ok();
+        let page = told.read::<ClosedPage>().ok();
         let rows = page.into_iter().flat_map(|page| page.below::<ClosedConnection>());
         rows.filter(is_refused).map(move |row| (told, row))
     });

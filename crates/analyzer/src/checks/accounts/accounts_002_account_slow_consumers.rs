@@ -47,7 +47,7 @@ impl RowCheck for AccountSlowConsumers {
     ) -> Judged {
         let (mut all, mut hidden, mut facts): (Option<Trouble>, _, _) = (None, None, Vec::new());
         for (told, start) in &account.context().servers {
-            let row = account.read::<AccountCounters>(told)?;
+            let row = told.read::<AccountCounters>()?;
             let count = row.get(counters::SLOW_CONSUMERS)?;
             let start = start.ok_or(Reason::FieldUnseen)?;
             match past.entry(told.server().clone()).or_default().trouble(count, start, 1, at) {

@@ -104,7 +104,7 @@ fn ends(account: &Seen<'_, AccountDetail>) -> Result<BTreeMap<End, Fact>, Hidden
     // Without the operator no server trusts any account.
     let servers = account.context().varz.iter().filter(|_| account.context().is_system);
     for told in servers {
-        let server: Row<'_, Server> = account.read(told)?;
+        let server: Row<'_, Server> = told.read()?;
         for row in server.below::<Operator>() {
             let (name, exp) = (row.get(operator::NAME)?, row.get(operator::EXPIRES)?);
             add("operator", name, exp, fact(told, &row, operator::EXPIRES));

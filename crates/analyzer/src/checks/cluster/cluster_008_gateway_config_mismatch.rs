@@ -112,6 +112,6 @@ fn is_cut_off(sets: &Sets<'_, '_>) -> Result<bool, Hidden> {
 
 /// The clusters that a server reaches; `None` if it does not tell.
 fn reached(server: &Seen<'_, Server>) -> Option<BTreeSet<SmolStr>> {
-    let row = server.read::<Gateways>(server.context().gateways.as_ref()?).ok()?;
+    let row = server.context().gateways.as_ref()?.read::<Gateways>().ok()?;
     Some(row.below::<OutboundGateway>().filter_map(|row| row.get(outbound::NAME).ok()).collect())
 }

@@ -51,7 +51,7 @@ impl RowCheck for MetaLeaderDisagreement {
             return silent(seen, at);
         }
         let firm = voices.into_iter().filter(|(member, leader)| {
-            let earlier = seen.varz_of(member).and_then(|row| row.get(server::JS_META_LEADER).ok());
+            let earlier = member.varz().and_then(|row| row.get(server::JS_META_LEADER).ok());
             earlier.as_ref() == Some(*leader) || before.get(member.name()) == Some(*leader)
         });
         let firm: Vec<_> = firm.collect();
@@ -98,7 +98,7 @@ fn disagreement<'a>(seen: &Seen<'a, JetStream>, voices: &[(&'a MetaMember, &'a S
         .kind(kind)
         .columns(Vec::new())
         .detail("leaders", json!(leaders))
-        .facts(voices.iter().flat_map(|(member, _)| seen.member_facts(member, &jsz, &varz)))
+        .facts(voices.iter().flat_map(|(member, _)| member.facts(&jsz, &varz)))
         .explained_by(Some(seen.quorum_lost()))
 }
 

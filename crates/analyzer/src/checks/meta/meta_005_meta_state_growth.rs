@@ -40,7 +40,7 @@ impl RowCheck for MetaStateGrowth {
     fn judge(seen: &Seen<'_, JetStream>, past: &mut Option<u64>, at: &Judging<'_>) -> Judged {
         let (mut streams, mut consumers, mut took_ms) = (0_u64, 0_u64, 0);
         for member in &seen.context().told {
-            let row = seen.of_member(member)?;
+            let row = member.row()?;
             streams = streams.saturating_add(row.get(jetstream::STREAMS)?);
             consumers = consumers.saturating_add(row.get(jetstream::CONSUMERS)?);
             took_ms = took_ms.max(row.get(jetstream::META_SNAPSHOT_TOOK)? / 1_000_000);

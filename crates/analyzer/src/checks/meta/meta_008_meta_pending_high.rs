@@ -45,8 +45,7 @@ impl RowCheck for MetaPendingHigh {
         let leader = row.get(jetstream::META_LEADER)?;
         let leader = seen.context().told.iter().find(|member| *member.name() == leader);
         let leader = leader.ok_or(Reason::ServerSilent)?;
-        let early =
-            seen.varz_of(leader).ok_or(Reason::ServerSilent)?.get(server::JS_META_PENDING)?;
+        let early = leader.varz().ok_or(Reason::ServerSilent)?.get(server::JS_META_PENDING)?;
         if early < most {
             return Ok(Outcome::Ok);
         }
@@ -62,7 +61,7 @@ impl RowCheck for MetaPendingHigh {
         let summary = format!("{late} {kind} wait at the leader, and {early} did moments before");
         Bad::new(Severity::Warning, claim, summary)
             .kind(kind)
-            .facts(seen.member_facts(leader, &[], &[server::JS_META_PENDING.declared()]))
+            .facts(leader.facts(&[], &[server::JS_META_PENDING.declared()]))
             .explained_by(Some(seen.quorum_lost()))
             .into()
     }

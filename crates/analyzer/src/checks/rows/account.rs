@@ -184,7 +184,7 @@ impl<'a> Seen<'a, AccountDetail> {
         &self,
     ) -> impl Iterator<Item = (&'a ToldRow, Row<'a, AccountDetail>)> + use<'a, '_> {
         let told = self.context().servers.iter();
-        told.filter_map(|told| Some((told, self.read(told).ok()?)))
+        told.filter_map(|told| Some((told, told.read().ok()?)))
     }
 
     /// The sum of a column over all servers. It may be larger if a server is silent.

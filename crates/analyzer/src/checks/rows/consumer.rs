@@ -1,6 +1,5 @@
 //! Consumers, by the row of their leader. It is often another server than that of the stream.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use jiff::Timestamp;
@@ -20,6 +19,9 @@ use crate::check::Check;
 use crate::report::Subject;
 use crate::verdict::{Fact, Reason};
 
+/// Most replicas that servers allow.
+const MAX_REPLICAS: usize = 5;
+
 /// What all checks on consumers declare.
 pub(in crate::checks) const ON_CONSUMERS: Check =
     Check { subject: "consumer, server", ..ON_STREAMS };
@@ -27,7 +29,7 @@ pub(in crate::checks) const ON_CONSUMERS: Check =
 impl<'a> Seen<'a, Consumer> {
     /// The row of the leader of its stream.
     pub(in crate::checks) fn stream(&self) -> Result<Row<'a, Stream>, Hidden> {
-        self.context().stream.as_ref().map_err(Hidden::clone).and_then(|told| self.read(told))
+        self.context().stream.as_ref().map_err(Hidden::clone).and_then(ToldRow::read)
     }
 
     /// Its stream.
@@ -54,8 +56,8 @@ pub(in crate::checks) struct OfStream {
     configured: u64,
 }
 
-/// The rows of one consumer, each with its server.
-type Rows<'a> = Vec<(ToldRow, Row<'a, Consumer>)>;
+/// The row of a replica: the name of its consumer, and the server that tells it.
+type Replica<'a> = (&'a SmolStr, ToldRow, Row<'a, Consumer>);
 
 impl Entity for Consumer {
     type Context = OfStream;
@@ -73,23 +75,19 @@ impl Entity for Consumer {
 
     fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {
         let streams: Arc<Entries<Stream>> = view.shared(|| Entries::of(view));
-        let layout = view.layout();
-        let mut all = Vec::new();
+        let (mut all, mut replicas) = (Vec::with_capacity(streams.len()), Vec::new());
         for seen in streams.iter() {
-            let mut consumers: BTreeMap<SmolStr, Rows<'_>> = BTreeMap::new();
-            for told in &seen.context().told {
-                let row: Option<Row<'_, Stream>> = told.row.row(&layout);
-                for row in row.into_iter().flat_map(|row| row.below::<Self>()) {
-                    let Ok(name) = row.get(consumer::NAME) else { continue };
-                    let told = ToldRow { row: row.keep(), ..told.clone() };
-                    consumers.entry(name).or_default().push((told, row));
+            for ToldRow { row, server, bare } in &seen.context().told {
+                for row in row.row::<Stream>().into_iter().flat_map(|row| row.below::<Self>()) {
+                    let Some(name) = row.text(consumer::NAME) else { continue };
+                    let told = ToldRow { row: row.keep(), server: server.clone(), bare: *bare };
+                    replicas.push((name, told, row));
                 }
             }
-            let stream = || seen.told().cloned();
-            let entry = |(name, rows): (SmolStr, Rows<'_>)| {
-                entry(&name, &rows, (seen.subject(), stream()), attendance)
-            };
-            all.extend(consumers.into_iter().filter_map(entry));
+            replicas.sort_by_key(|(name, _, _)| *name);
+            let consumers = replicas.chunk_by(|one, next| one.0 == next.0);
+            all.extend(consumers.filter_map(|rows| entry(rows, &seen, attendance)));
+            replicas.clear();
         }
         all
     }
@@ -133,28 +131,31 @@ impl Grouped for Consumer {
 }
 
 fn entry(
-    name: &SmolStr,
-    rows: &Rows<'_>,
-    (stream, of_stream): (&Subject, Result<ToldRow, Hidden>),
+    rows: &[Replica<'_>],
+    stream: &Seen<'_, Stream>,
     attendance: &Attendance,
 ) -> Option<Entry<Consumer>> {
-    let configured = rows.iter().map(|(_, row)| configured(row)).max().unwrap_or(1);
-    let candidates = rows.iter().map(|(told, row)| {
-        let leader = row.get(consumer::LEADER).ok();
+    let configured = rows.iter().map(|(_, _, row)| configured(row)).max().unwrap_or(1);
+    let candidates = rows.iter().map(|(_, told, row)| {
+        let leader = row.text(consumer::LEADER);
         // A server that has just restarted names itself until it has joined the group again.
-        let joined = configured < 2 || row.get(consumer::GROUP).is_ok();
-        let since = row.get(consumer::LEADER_SINCE).ok();
-        Candidate { told, leads: joined && leader.as_ref() == Some(&told.server), leader, since }
+        let joined = configured < 2 || row.text(consumer::GROUP).is_some();
+        let since = row.cell(consumer::LEADER_SINCE.declared());
+        Candidate { told, leads: joined && leader == Some(&told.server), leader, since }
     });
     let candidates: Vec<Candidate<'_>> = candidates.collect();
-    let peers = rows.iter().flat_map(|(_, row)| row.below::<ConsumerPeer>());
-    let named = peers.filter_map(|row| row.get(ConsumerPeer::NAME).ok());
-    let members: BTreeSet<SmolStr> =
-        named.chain(rows.iter().map(|(told, _)| told.server.clone())).collect();
+    let peers = rows.iter().flat_map(|(_, _, row)| row.below::<ConsumerPeer>());
+    let mut members: Vec<SmolStr> = rows.iter().map(|(_, told, _)| told.server.clone()).collect();
+    // Mostly the others name only those that tell of themselves.
+    let is_told =
+        |name: &SmolStr| rows.iter().take(MAX_REPLICAS).any(|(_, told, _)| told.server == *name);
+    let named = peers.filter_map(|row| row.text(ConsumerPeer::NAME));
+    members.extend(named.filter(|name| !is_told(name)).cloned());
+    members.sort();
+    members.dedup();
     let row = speaker(&candidates, configured, attendance);
-    let members = members.into_iter().collect();
-    let context = OfStream { stream: of_stream, members, configured };
-    Some(Entry { subject: Arc::new(subject(stream, name)?), row, context })
+    let context = OfStream { stream: stream.told().cloned(), members, configured };
+    Some(Entry { subject: Arc::new(subject(stream.subject(), rows.first()?.0)?), row, context })
 }
 
 /// How many replicas a consumer should have. It has as many as its stream unless it says otherwise.

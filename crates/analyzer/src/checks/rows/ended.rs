@@ -48,7 +48,7 @@ impl Ended {
         let mut counted: BTreeSet<(&SmolStr, u64)> = BTreeSet::new();
         let pages = servers.iter().flat_map(|server| {
             let pages = server.context().closed.iter();
-            let pages = pages.filter_map(move |told| server.read::<ClosedPage>(told).ok());
+            let pages = pages.filter_map(move |told| told.read::<ClosedPage>().ok());
             pages.map(move |page| (server.name(), page))
         });
         let rows = pages.flat_map(|(server, page)| {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::rows::tables::JetStream;
-use nats_hindsight_model::rows::{Cell, Column, Declared, KeptRow, Layout, Row, Table, Value};
+use nats_hindsight_model::rows::{Cell, Column, Declared, KeptRow, Row, Table, Value};
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::{CaptureLine, Status};
 use smol_str::SmolStr;
@@ -81,6 +81,11 @@ pub(in crate::checks) struct ToldRow {
 }
 
 impl ToldRow {
+    /// The row, as one of its table.
+    pub(in crate::checks) fn read<U: Table>(&self) -> Result<Row<'_, U>, Hidden> {
+        self.row.row().ok_or_else(|| Reason::FieldUnseen.into())
+    }
+
     /// The name of the server.
     pub(in crate::checks) fn server(&self) -> &SmolStr {
         &self.server
@@ -103,7 +108,6 @@ impl ToldRow {
 
 /// All subjects of a table in one epoch. Checks that see the same endpoints share them.
 pub(in crate::checks) struct Entries<T: Entity> {
-    layout: Arc<Layout>,
     all: Vec<Entry<T>>,
     /// Whether a server that may have further subjects did not tell its rows.
     pub(super) incomplete: bool,
@@ -119,7 +123,7 @@ impl<T: Entity> Entries<T> {
         all.sort_by(|a, b| a.subject.cmp(&b.subject));
         // Twenty edge sites may give their servers the same names. The first one stands for all.
         all.dedup_by(|later, first| later.subject == first.subject);
-        let mut entries = Self { layout: view.layout(), all, incomplete: false, attendance };
+        let mut entries = Self { all, incomplete: false, attendance };
         let is_told = T::KIND.endpoint() != Endpoint::JSZ || are_streams_told(view);
         entries.incomplete = !is_told || entries.iter().any(|seen| seen.hides_others().is_some());
         entries
@@ -204,7 +208,7 @@ impl<'a, T: Entity> Seen<'a, T> {
     /// The row that speaks for the subject.
     pub(in crate::checks) fn row(&self) -> Result<Row<'a, T>, Hidden> {
         match self.best() {
-            Ok((told, _)) => self.read(told),
+            Ok((told, _)) => told.read(),
             Err(hidden) => Err(hidden.clone()),
         }
     }
@@ -219,18 +223,10 @@ impl<'a, T: Entity> Seen<'a, T> {
         }
     }
 
-    /// A row of the same reply or of another one.
-    pub(in crate::checks) fn read<U: Table>(
-        &self,
-        told: &'a ToldRow,
-    ) -> Result<Row<'a, U>, Hidden> {
-        told.row.row(&self.entries.layout).ok_or_else(|| Reason::FieldUnseen.into())
-    }
-
     /// Why nothing is known of what a silent server may have, if the subject is such a server.
     pub(super) fn hides_others(&self) -> Option<&'a Hidden> {
-        let is_server = matches!(**self.subject(), Subject::Server { .. });
-        self.entry().row.as_ref().err().filter(|_| is_server && !T::OF_SERVERS)
+        let is_server = || matches!(**self.subject(), Subject::Server { .. });
+        self.entry().row.as_ref().err().filter(|_| !T::OF_SERVERS && is_server())
     }
 
     /// That row, and the server that tells it.

@@ -80,8 +80,8 @@ impl Seen<'_, Leaf> {
         &self,
         column: Column<Leaf, V>,
     ) -> Result<Vec<Cited<V>>, Hidden> {
-        let cited = |told| {
-            let row: Row<'_, Leaf> = self.read(told)?;
+        let cited = |told: &ToldRow| {
+            let row: Row<'_, Leaf> = told.read()?;
             let columns: [&'static Declared; 1] = [column.declared()];
             let facts =
                 cite(&row, (told, Endpoint::LEAFZ), &columns).into_iter().map(|(_, fact)| fact);

@@ -9,7 +9,7 @@ use nats_hindsight_model::rows::tables::raft::{group, peer};
 use nats_hindsight_model::rows::tables::{
     JetStream, MetaPeer, Peer, RaftAccount, RaftGroup, RaftList, RaftPeer, Server, jetstream,
 };
-use nats_hindsight_model::rows::{Declared, Row, Table};
+use nats_hindsight_model::rows::{Cell, Declared, Row, Table};
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
@@ -71,6 +71,40 @@ impl MetaMember {
         self.peers.iter().chain([self.name()])
     }
 
+    /// The group as it sees it in RAFTZ. The check has to declare the columns of its names.
+    pub(in crate::checks) fn raft(&self) -> Option<Row<'_, RaftGroup>> {
+        let all: Row<'_, RaftList> = self.raft.as_ref()?.read().ok()?;
+        let mut groups =
+            all.below::<RaftAccount>().flat_map(|account| account.below::<RaftGroup>());
+        groups.find(|group| group.get(group::GROUP).is_ok_and(|name| name == META))
+    }
+
+    /// Its row in JSZ.
+    pub(in crate::checks) fn row(&self) -> Result<Row<'_, JetStream>, Hidden> {
+        self.row.read()
+    }
+
+    /// Its row in VARZ, if there is one.
+    pub(in crate::checks) fn varz(&self) -> Option<Row<'_, Server>> {
+        self.varz.as_ref()?.read().ok()
+    }
+
+    /// Cites what it says in JSZ and in VARZ.
+    pub(in crate::checks) fn facts(
+        &self,
+        jsz: &[&'static Declared],
+        varz: &[&'static Declared],
+    ) -> Vec<Fact> {
+        let mut cited = Vec::new();
+        if let Ok(row) = self.row() {
+            cited.extend(cite(&row, (&self.row, Endpoint::JSZ), jsz));
+        }
+        if let (Some(row), Some(told)) = (self.varz(), &self.varz) {
+            cited.extend(cite(&row, (told, Endpoint::VARZ), varz));
+        }
+        cited.into_iter().map(|(_, fact)| fact).collect()
+    }
+
     fn of(view: &View<'_>) -> BTreeMap<SmolStr, Vec<Self>> {
         let census = view.census();
         let name = |id: &str| census.servers.get(id).map_or_else(|| id.into(), |s| s.name.clone());
@@ -109,19 +143,11 @@ fn by_server<T: Table>(view: &View<'_>) -> BTreeMap<SmolStr, ToldRow> {
 }
 
 impl<'a> Seen<'a, JetStream> {
-    /// The group as a member sees it in RAFTZ. The check has to declare the columns of its names.
-    pub(in crate::checks) fn raft_of(&self, member: &'a MetaMember) -> Option<Row<'a, RaftGroup>> {
-        let all: Row<'a, RaftList> = self.read(member.raft.as_ref()?).ok()?;
-        let mut groups =
-            all.below::<RaftAccount>().flat_map(|account| account.below::<RaftGroup>());
-        groups.find(|group| group.get(group::GROUP).is_ok_and(|name| name == META))
-    }
-
     /// Since when the leader leads, if it tells that.
     pub(in crate::checks) fn leads_since(&self) -> Option<Timestamp> {
         let leader = self.get(jetstream::META_LEADER).ok()?;
         let leader = self.context().told.iter().find(|member| *member.name() == leader)?;
-        self.raft_of(leader)?.get(group::LEADER_SINCE).ok()
+        leader.raft()?.get(group::LEADER_SINCE).ok()
     }
 
     /// The finding that explains what follows from lost quorum.
@@ -134,36 +160,6 @@ impl<'a> Seen<'a, JetStream> {
         let Membership { told, names, .. } = self.context();
         names.iter().filter(|name| !told.iter().any(|member| member.name() == *name))
     }
-
-    /// The row of a member in JSZ.
-    pub(in crate::checks) fn of_member(
-        &self,
-        member: &'a MetaMember,
-    ) -> Result<Row<'a, JetStream>, Hidden> {
-        self.read(&member.row)
-    }
-
-    /// The row of a member in VARZ, if there is one.
-    pub(in crate::checks) fn varz_of(&self, member: &'a MetaMember) -> Option<Row<'a, Server>> {
-        self.read(member.varz.as_ref()?).ok()
-    }
-
-    /// Cites what a member says in JSZ and in VARZ.
-    pub(in crate::checks) fn member_facts(
-        &self,
-        member: &'a MetaMember,
-        jsz: &[&'static Declared],
-        varz: &[&'static Declared],
-    ) -> Vec<Fact> {
-        let mut cited = Vec::new();
-        if let Ok(row) = self.of_member(member) {
-            cited.extend(cite(&row, (&member.row, Endpoint::JSZ), jsz));
-        }
-        if let (Some(row), Some(told)) = (self.varz_of(member), &member.varz) {
-            cited.extend(cite(&row, (told, Endpoint::VARZ), varz));
-        }
-        cited.into_iter().map(|(_, fact)| fact).collect()
-    }
 }
 
 impl Entity for JetStream {
@@ -175,8 +171,8 @@ impl Entity for JetStream {
             let candidates = told.iter().map(|member| Candidate {
                 told: &member.row,
                 leads: member.leader.as_ref() == Some(member.name()),
-                leader: member.leader.clone(),
-                since: None,
+                leader: member.leader.as_ref(),
+                since: &Cell::Absent,
             });
             let size = told.iter().map(|member| member.size).max().unwrap_or(1);
             let needed = told.iter().filter_map(|member| member.needed).max();
@@ -217,7 +213,7 @@ impl Grouped for JetStream {
     }
     fn members(seen: &Seen<'_, Self>) -> Vec<SmolStr> {
         let Membership { told, names, .. } = seen.context();
-        let groups = told.iter().filter_map(|member| seen.raft_of(member));
+        let groups = told.iter().filter_map(MetaMember::raft);
         let listed = groups.flat_map(|group| group.below::<RaftPeer>());
         let listed = listed.filter_map(|row| row.get(peer::MEMBER).ok());
         let all: BTreeSet<SmolStr> = names.iter().cloned().chain(listed).collect();
@@ -228,14 +224,14 @@ impl Grouped for JetStream {
     }
     fn told(seen: &Seen<'_, Self>) -> (Option<u64>, Option<u64>) {
         let Membership { told, size, needed, .. } = seen.context();
-        let groups = || told.iter().filter_map(|member| seen.raft_of(member));
+        let groups = || told.iter().filter_map(MetaMember::raft);
         let quorum = groups().filter_map(|group| group.get(group::QUORUM).ok()).max();
         let listed = groups().filter_map(|group| group.get(group::SIZE).ok()).max();
         let size = seen.get(jetstream::META_SIZE).ok().or(listed).unwrap_or(*size);
         (Some(size), needed.or(quorum))
     }
     fn is_new(seen: &Seen<'_, Self>) -> bool {
-        let mut groups = seen.context().told.iter().map(|member| seen.raft_of(member));
+        let mut groups = seen.context().told.iter().map(MetaMember::raft);
         groups.all(|group| {
             group.is_some_and(|group| group.get(group::LAST_ENTRY).is_ok_and(|last| last == 0))
         })

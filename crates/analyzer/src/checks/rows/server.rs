@@ -125,7 +125,7 @@ impl<'a> Seen<'a, Server> {
     /// What the same server tells of its JetStream.
     pub(in crate::checks) fn jetstream(&self) -> Result<Row<'a, JetStream>, Hidden> {
         let told = self.context().jetstream.as_ref();
-        told.map_or(Err(Reason::ServerSilent.into()), |told| self.read(told))
+        told.map_or(Err(Reason::ServerSilent.into()), ToldRow::read)
     }
 
     /// Cites what it tells of its JetStream.
@@ -137,7 +137,7 @@ impl<'a> Seen<'a, Server> {
 
     /// The same row from STATSZ.
     pub(in crate::checks) fn statsz(&self) -> Option<Row<'a, Server>> {
-        self.read(self.context().statsz.as_ref()?).ok()
+        self.context().statsz.as_ref()?.read().ok()
     }
 
     /// Cites what STATSZ has in some columns.

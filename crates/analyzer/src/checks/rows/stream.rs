@@ -6,7 +6,7 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use nats_hindsight_model::View;
 use nats_hindsight_model::rows::tables::{JetStream, Peer, Stream, StreamPeer, stream};
-use nats_hindsight_model::rows::{Declared, Layout, Row};
+use nats_hindsight_model::rows::{Cell, Declared, Row, Value as _};
 use nats_hindsight_model::streams::{self, StreamKey};
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
@@ -44,7 +44,7 @@ impl<'a> Seen<'a, Stream> {
     /// The row of the leader, or of any other server if the leader is not heard.
     pub(in crate::checks) fn any_row(&self) -> Result<Row<'a, Stream>, Hidden> {
         let first = self.context().told.first();
-        self.row().or_else(|hidden| first.map_or(Err(hidden), |told| self.read(told)))
+        self.row().or_else(|hidden| first.map_or(Err(hidden), ToldRow::read))
     }
 
     /// The row of the replica on a server, if that server told it.
@@ -52,7 +52,7 @@ impl<'a> Seen<'a, Stream> {
         &self,
         name: &str,
     ) -> Option<Result<Row<'a, Stream>, Hidden>> {
-        self.told_by(name).map(|told| self.read(told))
+        self.told_by(name).map(ToldRow::read)
     }
 
     fn told_by(&self, name: &str) -> Option<&'a ToldRow> {
@@ -65,8 +65,7 @@ impl<'a> Seen<'a, Stream> {
         name: &str,
         columns: &[&'static Declared],
     ) -> Vec<Fact> {
-        let told =
-            self.told_by(name).and_then(|told| Some((told, self.read::<Stream>(told).ok()?)));
+        let told = self.told_by(name).and_then(|told| Some((told, told.read::<Stream>().ok()?)));
         let cited =
             told.into_iter().flat_map(|(told, row)| cite(&row, (told, Endpoint::JSZ), columns));
         cited.map(|(_, fact)| fact).collect()
@@ -77,7 +76,7 @@ impl<'a> Seen<'a, Stream> {
         &self,
     ) -> (Vec<(&'a SmolStr, Row<'a, Stream>)>, Option<Hidden>) {
         let Replicas { told, members, .. } = self.context();
-        let rows = told.iter().filter_map(|told| Some((&told.server, self.read(told).ok()?)));
+        let rows = told.iter().filter_map(|told| Some((&told.server, told.read().ok()?)));
         let missing = members.iter().find(|name| self.told_by(name).is_none());
         (rows.collect(), missing.map(|name| self.attendance().hidden_by(name)))
     }
@@ -133,11 +132,11 @@ impl Entity for Stream {
     const CAN_BE_DELETED: bool = true;
 
     fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {
-        let (streams, layout) = (view.streams(), view.layout());
+        let streams = view.streams();
         let entry = |(key, stream): (&StreamKey, &streams::Stream)| {
             let told: Vec<ToldRow> = stream.replicas.iter().map(told).collect();
-            let candidates = candidates(stream, &told, &layout);
-            let configured = stream.replicas.iter().filter_map(|replica| replica.report.configured);
+            let candidates = candidates(stream, &told);
+            let configured = stream.replicas.iter().filter_map(streams::Replica::configured);
             let configured = configured.max().unwrap_or(1);
             let row = speaker(&candidates, configured, attendance);
             let named = stream.replicas.iter().flat_map(|replica| &replica.name);
@@ -224,25 +223,22 @@ pub(super) struct Candidate<'a> {
     pub(super) told: &'a ToldRow,
     /// Whether its server says that it leads.
     pub(super) leads: bool,
-    pub(super) leader: Option<SmolStr>,
-    pub(super) since: Option<Timestamp>,
+    pub(super) leader: Option<&'a SmolStr>,
+    /// Since when it leads. The time is read only if several say that they do.
+    pub(super) since: &'a Cell,
 }
 
-fn candidates<'a>(
-    stream: &streams::Stream,
-    told: &'a [ToldRow],
-    layout: &Layout,
-) -> Vec<Candidate<'a>> {
-    let candidate = |(replica, told): (&streams::Replica, &'a ToldRow)| {
-        let row: Option<Row<'_, Stream>> = told.row.row(layout);
+fn candidates<'a>(stream: &'a streams::Stream, told: &'a [ToldRow]) -> Vec<Candidate<'a>> {
+    let candidate = |(replica, told): (&'a streams::Replica, &'a ToldRow)| {
+        let row: Option<Row<'_, Stream>> = told.row.row();
         // A server that has just restarted names itself until it has joined the group again.
-        let joined = row.is_some_and(|row| row.get(stream::GROUP).is_ok());
-        let alone = replica.report.configured.is_none_or(|replicas| replicas < 2);
+        let joined = row.is_some_and(|row| row.text(stream::GROUP).is_some());
+        let alone = replica.configured().is_none_or(|replicas| replicas < 2);
         Candidate {
             told,
             leads: replica.leads == Some(true) && (joined || alone),
-            leader: replica.report.leader.clone(),
-            since: row.and_then(|row| row.get(stream::LEADER_SINCE).ok()),
+            leader: replica.leader(),
+            since: row.map_or(&Cell::Absent, |row| row.cell(stream::LEADER_SINCE.declared())),
         }
     };
     stream.replicas.iter().zip(told).map(candidate).collect()
@@ -264,9 +260,9 @@ pub(super) fn speaker(
         [] => {
             let is_told = |name: &SmolStr| candidates.iter().any(|one| one.told.server == *name);
             // A server that has just restarted names itself, and does not lead.
-            let of_others = |one: &&Candidate<'_>| one.leader.as_ref() != Some(&one.told.server);
+            let of_others = |one: &&Candidate<'_>| one.leader != Some(&one.told.server);
             let others = || candidates.iter().filter(of_others);
-            let named = || others().filter_map(|one| one.leader.as_ref());
+            let named = || others().filter_map(|one| one.leader);
             // The others follow a server that does not say that it leads.
             if named().any(is_told) {
                 return Err(Reason::Contradiction.into());
@@ -275,8 +271,8 @@ pub(super) fn speaker(
         }
         _ => {
             // After an election the old leader may not know yet.
-            let newest = leading.iter().max_by_key(|one| one.since);
-            let all_known = leading.iter().all(|one| one.since.is_some());
+            let newest = leading.iter().max_by_key(|one| Timestamp::read(one.since));
+            let all_known = leading.iter().all(|one| Timestamp::read(one.since).is_some());
             newest
                 .filter(|_| all_known)
                 .map(|one| one.told.clone())

@@ -71,7 +71,7 @@ impl RowCheck for StalledClients {
 /// The clients for which producers had to wait, the worst first. Stalls stand on the reader's row.
 fn readers(server: &Seen<'_, Server>) -> Vec<SmolStr> {
     let pages = server.context().open.iter();
-    let pages = pages.filter_map(|told| server.read::<ConnectionPage>(told).ok());
+    let pages = pages.filter_map(|told| told.read::<ConnectionPage>().ok());
     let mut stalls: BTreeMap<SmolStr, u64> = BTreeMap::new();
     for row in pages.flat_map(|page| page.below::<Connection>()) {
         let (name, count) = (row.get(open::NAME), row.get(open::STALLS));

@@ -33,7 +33,7 @@ pub(super) struct Parser<'a> {
     /// Whether a check reads the settings of servers.
     pub(super) settings: bool,
     /// The columns that checks on rows read.
-    pub(super) layout: &'a Layout,
+    pub(super) layout: &'a Arc<Layout>,
     /// Whether only rows are wanted of servers.
     pub(super) rows_only: bool,
     /// Streams parsed so far, by all threads.
@@ -118,7 +118,7 @@ impl Parser<'_> {
     fn parse_streams(&self, line: &Reply<'_>, body: &Body<'_>) -> Result<ServerReply, String> {
         let reply = streams::parse(line, body, self.layout, &self.quota())?;
         if let Content::Jsz { record, .. } = &reply.content {
-            self.streams.fetch_add(record.streams.len() as u64, Ordering::Relaxed);
+            self.streams.fetch_add(record.streams, Ordering::Relaxed);
         }
         Ok(reply)
     }

@@ -49,7 +49,7 @@ pub(super) fn parse(
 pub(super) fn parse_rows(
     line: &Reply<'_>,
     body: &Body<'_>,
-    layout: &Layout,
+    layout: &Arc<Layout>,
     quota: &Quota,
 ) -> Result<ServerReply, String> {
     let bare = port_url(line).is_some();

@@ -137,10 +137,9 @@ pub struct Settings {
 
 impl Settings {
     pub(crate) fn threshold(&self, code: &str, threshold: &Threshold) -> Setting {
-        self.thresholds
-            .get(&(code.to_owned(), threshold.key.to_owned()))
-            .copied()
-            .unwrap_or(threshold.default)
+        // Checks ask for each subject, and few thresholds are set.
+        let set = self.thresholds.iter().find(|((of, key), _)| of == code && key == threshold.key);
+        set.map_or(threshold.default, |(_, value)| *value)
     }
 }
 

@@ -7,12 +7,13 @@ use smol_str::SmolStr;
 
 use super::by_subject::BySubject;
 use super::intervals::{Intervals, NOT_RECORDED, PlacedVerdict};
+use super::numbers::{Number, Numbers};
 use super::options::{Checks, Options};
 use super::overview::{Histories, Joins};
-use super::unknowns::{Cause, Hides, Unknowns};
+use super::unknowns::{Cause, Unknowns};
 use crate::check::Check;
 use crate::report::{CheckTotals, Pause, Subject};
-use crate::verdict::{EpochContext, Judgement, Reason, UNKNOWN, Verdict};
+use crate::verdict::{EpochContext, Judgement, Plain, Reason, Subjects, UNKNOWN, Verdict};
 
 /// One verdict, as the author of a check wants to see it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,6 +45,7 @@ type WithoutFacet = (BTreeSet<usize>, BTreeSet<Subject>);
 pub(super) struct Fold<'a> {
     pub(super) checks: Checks,
     pub(super) options: &'a Options,
+    pub(super) numbers: Numbers,
     /// By check and subject.
     pub(super) intervals: Vec<BySubject>,
     pub(super) totals: Vec<CheckTotals>,
@@ -72,6 +74,7 @@ impl<'a> Fold<'a> {
         Self {
             checks: Arc::clone(checks),
             options,
+            numbers: Numbers::default(),
             intervals: checks.iter().map(|_| BySubject::default()).collect(),
             totals: checks.iter().map(totals).collect(),
             unknowns: Unknowns::default(),
@@ -94,18 +97,23 @@ impl<'a> Fold<'a> {
     ) {
         let epoch = context.epoch;
         let severity = self.options.settings.severities.get(self.checks[check].code).copied();
+        let time = context.time;
+        let placed =
+            PlacedVerdict { epoch, time, track, members: &[], severity, updated_details: None };
         for (subject, verdict, members) in judgement.verdicts {
             let verdict = self.unless_accepted(check, context, &subject, verdict);
-            self.count(check, epoch, &subject, &verdict);
-            let placed = PlacedVerdict {
-                epoch,
-                time: context.time,
-                track,
-                members: &members,
-                severity,
-                updated_details: judgement.updated_details.get(&*subject),
-            };
-            self.intervals[check].of(subject).add(&placed, verdict);
+            let updated_details = judgement.updated_details.get(&*subject);
+            let placed = PlacedVerdict { members: &members, updated_details, ..placed };
+            let number = self.numbers.of(subject);
+            self.count(check, epoch, &[number], &verdict);
+            let intervals = &mut self.intervals[check];
+            match verdict {
+                Verdict::Finding(_) => intervals.own(number).add(&placed, verdict),
+                _ => intervals.step(number, verdict.word(), |of| of.add(&placed, verdict)),
+            }
+        }
+        for (subjects, verdicts) in &judgement.plain {
+            self.add_plain(check, &placed, subjects, verdicts);
         }
         self.names.extend(judgement.names);
         for allowed in judgement.exceptions {
@@ -116,9 +124,37 @@ impl<'a> Fold<'a> {
             epochs.insert(epoch);
             subjects.insert(subject);
         }
+        self.add_left_out(check, context, judgement.others);
+    }
+
+    /// Adds the verdicts on the subjects of a table, those that follow each other and are equal at once.
+    fn add_plain(
+        &mut self,
+        check: usize,
+        placed: &PlacedVerdict<'_>,
+        subjects: &Subjects,
+        verdicts: &[Option<Plain>],
+    ) {
+        let mut rest = &self.numbers.of_table(subjects)[..];
+        for equal in verdicts.chunk_by(PartialEq::eq) {
+            let (Some(numbers), Some(plain)) = (rest.split_off(..equal.len()), equal[0]) else {
+                continue;
+            };
+            let verdict = Verdict::from(plain);
+            self.count(check, placed.epoch, numbers, &verdict);
+            for number in numbers {
+                self.intervals[check]
+                    .step(*number, verdict.word(), |of| of.add(placed, plain.into()));
+            }
+        }
+    }
+
+    /// Adds the subjects on which a check gave no verdict. `others` is why they may still exist.
+    fn add_left_out(&mut self, check: usize, context: &EpochContext, others: Option<Reason>) {
+        let epoch = context.epoch;
         // Without a header nobody knows whom the collector missed.
         let lost = context.header_lost.then_some(Reason::MembershipUnknown);
-        if let Some(reason) = judgement.others.or(lost) {
+        if let Some(reason) = others.or(lost) {
             // A server that stood for what it may have hides nothing once it has left.
             let stands_in = self.checks[check].kinds().len() > 1 && lost.is_none();
             self.add_unknowns(check, epoch, reason, |subject, of| {
@@ -156,20 +192,24 @@ impl<'a> Fold<'a> {
     /// Nothing was recorded between two epochs for unusually long.
     pub(super) fn not_recorded(&mut self, from: usize, to: usize, ms: i64) {
         self.pauses.push(Pause { after: from, before: to, ms });
-        for (_, intervals) in self.intervals.iter_mut().flat_map(BySubject::iter_mut) {
-            intervals.add_gap(from, to, NOT_RECORDED);
+        for intervals in &mut self.intervals {
+            for number in intervals.those(&|_, of| of.is_open()) {
+                intervals.own(number).add_gap(from, to, NOT_RECORDED);
+            }
         }
     }
 
     /// Adds what ran in an epoch, after all checks judged it.
-    pub(super) fn add_to_histories(&mut self, track: usize, joins: &Joins, context: &EpochContext) {
+    pub(super) fn end_epoch(&mut self, track: usize, joins: &Joins, context: &EpochContext) {
+        self.numbers.end_epoch();
+        self.intervals.iter_mut().for_each(BySubject::end_epoch);
         let down = self.checks.iter().position(|check| check.code == SERVICE_DOWN);
         let intervals = down.map(|check| &self.intervals[check]);
         self.histories.add(track, joins, context, |key| {
             let (account, service) = (key.0.clone(), key.1.clone());
             let subject =
                 Subject::Service { account: account.clone(), account_id: account, service };
-            intervals?.get(subject)?.verdict_in(context.epoch)
+            intervals?.get(self.numbers.get(&subject)?)?.verdict_in(context.epoch)
         });
     }
 
@@ -180,54 +220,39 @@ impl<'a> Fold<'a> {
         reason: Reason,
         applies: impl Fn(&Subject, &Intervals) -> bool,
     ) {
-        let mut subjects = Vec::new();
-        for (subject, intervals) in self.intervals[check].iter_mut() {
-            if applies(subject, intervals) {
-                intervals.not_judged(epoch, reason);
-                subjects.push(Arc::clone(subject));
-            }
+        let intervals = &mut self.intervals[check];
+        let subjects = intervals.those(&|number, of| applies(self.numbers.subject(number), of));
+        for number in &subjects {
+            intervals.step(*number, UNKNOWN, |of| of.not_judged(epoch, reason));
         }
-        for subject in subjects {
-            self.count_unknown(epoch, &subject, Cause { check, reason, hides: Hides::nothing() });
+        if !subjects.is_empty() {
+            self.count(check, epoch, &subjects, &Plain::Unknown(reason).into());
         }
     }
 
-    fn count(&mut self, check: usize, epoch: usize, subject: &Arc<Subject>, verdict: &Verdict) {
+    /// Counts the same verdict on some subjects.
+    fn count(&mut self, check: usize, epoch: usize, subjects: &[Number], verdict: &Verdict) {
         let totals = &mut self.totals[check];
-        match verdict {
-            Verdict::Ok(_) => totals.ok += 1,
-            Verdict::Finding(_) => totals.finding += 1,
-            Verdict::NotApplicable(_) => totals.not_applicable += 1,
+        let (total, reason) = match verdict {
+            Verdict::Ok(_) => (&mut totals.ok, None),
+            Verdict::Finding(_) => (&mut totals.finding, None),
+            Verdict::NotApplicable(_) => (&mut totals.not_applicable, None),
             Verdict::Unknown { reason, hides, .. } => {
-                let hides = self.unknowns.hides(hides);
-                return self.count_unknown(epoch, subject, Cause { check, reason: *reason, hides });
+                let cause = Cause { check, reason: *reason, hides: self.unknowns.hides(hides) };
+                self.unknowns.add(cause, subjects, epoch);
+                (&mut totals.unknown, Some(reason.name()))
             }
-        }
-        self.log(check, epoch, subject, (verdict.word(), None));
-    }
-
-    fn count_unknown(&mut self, epoch: usize, subject: &Arc<Subject>, cause: Cause) {
-        self.totals[cause.check].unknown += 1;
-        self.log(cause.check, epoch, subject, (UNKNOWN, Some(cause.reason)));
-        self.unknowns.add(cause, subject, epoch);
-    }
-
-    fn log(
-        &mut self,
-        check: usize,
-        epoch: usize,
-        subject: &Subject,
-        (verdict, reason): (&'static str, Option<Reason>),
-    ) {
+        };
+        *total += subjects.len();
         if self.options.keep_verdicts {
-            self.log.push(VerdictRow {
+            self.log.extend(subjects.iter().map(|number| VerdictRow {
                 system: String::new(),
                 epoch,
                 code: self.checks[check].code,
-                subject: subject.clone(),
-                verdict,
-                reason: reason.map(Reason::name),
-            });
+                subject: self.numbers.subject(*number).clone(),
+                verdict: verdict.word(),
+                reason,
+            }));
         }
     }
 

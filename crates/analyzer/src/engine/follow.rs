@@ -11,6 +11,7 @@ use rayon::ThreadPool;
 use super::by_subject::BySubject;
 use super::findings::{Epochs, findings};
 use super::fold::Fold;
+use super::intervals::Intervals;
 use super::judge::{GENERATION, cache};
 use super::observe::observe;
 use super::options::{Checks, Options};
@@ -154,9 +155,11 @@ impl<'a> Follower<'a> {
     /// finding may come from another recording.
     pub fn verdict(&self, finding: &Finding) -> Option<&'static str> {
         let check = self.checks.iter().position(|check| check.code == finding.code)?;
-        let mut intervals = self.timeline.fold.intervals.get(check)?.iter();
-        let (_, of) = intervals
-            .find(|(subject, _)| fingerprint(finding.code, subject) == finding.fingerprint)?;
+        let fold = &self.timeline.fold;
+        let mut intervals = fold.intervals.get(check)?.iter();
+        let (_, of) = intervals.find(|(number, _)| {
+            fingerprint(finding.code, fold.numbers.subject(*number)) == finding.fingerprint
+        })?;
         of.verdict_in(self.count.checked_sub(1)?)
     }
 
@@ -192,7 +195,7 @@ impl<'a> Follower<'a> {
         let news = intervals.any(|(_, of)| of.has_news(row.index));
         let findings = if news { self.findings() } else { Vec::new() };
         let range = Range::of(self.options, std::slice::from_ref(row));
-        let mut blind = fold.unknowns.by_cause(&self.checks, &range);
+        let mut blind = fold.unknowns.by_cause(&self.checks, &fold.numbers, &range);
         let subjects = blind.iter_mut().flat_map(|one| one.subjects.iter_mut().chain(&mut one.by));
         subjects.for_each(|subject| show_name(subject, &fold.names));
         (findings, blind)
@@ -204,8 +207,8 @@ impl<'a> Follower<'a> {
         let epochs = Epochs { count: self.count, uuid: &uuid };
         let mut all = Vec::new();
         for (of_check, check) in fold.intervals.iter().zip(&*self.checks) {
-            for (subject, of) in of_check.iter().filter(|(_, of)| of.has_any()) {
-                all.extend(findings(of.clone(), check, subject, &epochs));
+            for (number, of) in of_check.iter().filter(|(_, of)| of.has_any()) {
+                all.extend(findings(of.clone(), check, fold.numbers.subject(number), &epochs));
             }
         }
         for finding in &mut all {
@@ -231,11 +234,18 @@ impl Fold<'_> {
     /// Keeps open findings, and subjects that may come back.
     fn forget(&mut self, epoch: usize) {
         for of_check in &mut self.intervals {
-            of_check.retain(|of| {
-                of.forget();
-                of.is_open() || of.is_judged_in(epoch) || of.may_exist_in(epoch)
-            });
+            let is_kept =
+                |of: &Intervals| of.is_open() || of.is_judged_in(epoch) || of.may_exist_in(epoch);
+            for number in of_check.those(&|_, of| !is_kept(of)) {
+                of_check.remove(number);
+            }
+            for number in of_check.those(&|_, _| true) {
+                of_check.step(number, "forget", Intervals::forget);
+            }
+            of_check.end_epoch();
         }
+        let kept = self.intervals.iter().flat_map(BySubject::iter);
+        self.numbers.retain(kept.map(|(number, _)| number));
         self.unknowns = Unknowns::default();
         self.exceptions.clear();
         self.unseen.clear();

@@ -23,6 +23,7 @@ mod follow;
 mod identify;
 mod intervals;
 mod judge;
+mod numbers;
 mod observe;
 mod options;
 mod overview;

@@ -33,7 +33,7 @@ impl Range {
         Self { from, to, epochs }
     }
 
-    pub(super) fn has_epoch(&self, epoch: usize) -> bool {
+    fn has_epoch(&self, epoch: usize) -> bool {
         self.epochs.binary_search(&epoch).is_ok()
     }
 

@@ -22,14 +22,14 @@ impl Fold<'_> {
         coverage: Vec<CoverageRow>,
     ) -> SystemReport {
         for (totals, intervals) in self.totals.iter_mut().zip(&self.intervals) {
-            totals.subjects = intervals.len();
+            totals.subjects = intervals.iter().count();
         }
         let range = Range::of(self.options, &epochs);
         let mut report = SystemReport {
             system,
             findings: self.findings(&epochs, &range),
-            unknowns: self.unknowns.by_check(&self.checks, &range),
-            blind: self.unknowns.by_cause(&self.checks, &range),
+            unknowns: self.unknowns.by_check(&self.checks, &self.numbers, &range),
+            blind: self.unknowns.by_cause(&self.checks, &self.numbers, &range),
             exceptions: self.exceptions(&range),
             unseen: self.unseen(&range),
             checks: self.totals,
@@ -50,11 +50,11 @@ impl Fold<'_> {
         let uuid = |at: usize| epochs.get(at).map(|row| row.uuid.as_str());
         let epochs = Epochs { count: epochs.len(), uuid: &uuid };
         let mut all: Vec<Finding> = Vec::new();
-        for (intervals, check) in std::mem::take(&mut self.intervals).into_iter().zip(&*self.checks)
-        {
+        for (intervals, check) in self.intervals.iter_mut().zip(&*self.checks) {
             // Most subjects never had a finding.
-            for (subject, intervals) in intervals.into_iter().filter(|(_, of)| of.has_any()) {
-                let findings = findings(intervals, check, &subject, &epochs);
+            for number in intervals.those(&|_, of| of.has_any()) {
+                let subject = self.numbers.subject(number);
+                let findings = findings(intervals.remove(number), check, subject, &epochs);
                 all.extend(findings.into_iter().filter(|finding| range.touches(finding)));
             }
         }

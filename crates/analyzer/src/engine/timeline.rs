@@ -138,7 +138,7 @@ impl<'a> Timeline<'a> {
                 None => self.fold.not_judged(check, context.epoch, Reason::OutOfOrder),
             }
         }
-        self.fold.add_to_histories(track, &joins, &context);
+        self.fold.end_epoch(track, &joins, &context);
         EpochRow {
             index: context.epoch,
             uuid: epoch.uuid,

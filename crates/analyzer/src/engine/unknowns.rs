@@ -4,6 +4,7 @@ use std::cmp::{Ordering, Reverse};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use super::numbers::{Number, Numbers};
 use super::range::Range;
 use crate::check::Check;
 use crate::report::{BlindSpot, Subject, Unknown, runs};
@@ -26,12 +27,6 @@ pub(super) struct Cause {
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Hides(Arc<[Subject]>);
 
-impl Hides {
-    pub(super) fn nothing() -> Self {
-        Self(Arc::default())
-    }
-}
-
 impl Ord for Hides {
     fn cmp(&self, other: &Self) -> Ordering {
         if Arc::ptr_eq(&self.0, &other.0) { Ordering::Equal } else { self.0.cmp(&other.0) }
@@ -44,18 +39,27 @@ impl PartialOrd for Hides {
     }
 }
 
+/// Epochs, as the first and the last of those that follow each other.
+type Runs = Vec<[usize; 2]>;
+
 /// The subjects that could not be judged, with their epochs, by cause.
 #[derive(Default)]
 pub(super) struct Unknowns {
-    by_cause: BTreeMap<Cause, BTreeMap<Arc<Subject>, BTreeSet<usize>>>,
+    by_cause: BTreeMap<Cause, BTreeMap<Number, Runs>>,
     /// The last list as a check gave it, and in order.
     last: Option<(Vec<Subject>, Hides)>,
 }
 
 impl Unknowns {
-    pub(super) fn add(&mut self, cause: Cause, subject: &Arc<Subject>, epoch: usize) {
-        let subjects = self.by_cause.entry(cause).or_default();
-        subjects.entry(Arc::clone(subject)).or_default().insert(epoch);
+    pub(super) fn add(&mut self, cause: Cause, subjects: &[Number], epoch: usize) {
+        let known = self.by_cause.entry(cause).or_default();
+        for number in subjects {
+            let runs = known.entry(*number).or_insert_with(|| vec![[epoch, epoch]]);
+            match runs.last_mut() {
+                Some([_, last]) if *last + 1 >= epoch => *last = epoch,
+                _ => runs.push([epoch, epoch]),
+            }
+        }
     }
 
     /// Each of these subjects once, in order.
@@ -72,17 +76,15 @@ impl Unknowns {
     }
 
     /// One entry for each check, reason and run of epochs.
-    pub(super) fn by_check(&self, checks: &[&'static Check], range: &Range) -> Vec<Unknown> {
+    pub(super) fn by_check(
+        &self,
+        checks: &[&'static Check],
+        numbers: &Numbers,
+        range: &Range,
+    ) -> Vec<Unknown> {
         let mut all = Vec::new();
         for (Cause { check, reason, hides }, subjects) in &self.by_cause {
-            let mut groups: BTreeMap<Vec<[usize; 2]>, Vec<&Subject>> = BTreeMap::new();
-            for (subject, epochs) in subjects {
-                let epochs = range.runs(epochs);
-                if !epochs.is_empty() {
-                    groups.entry(epochs).or_default().push(subject);
-                }
-            }
-            all.extend(groups.into_iter().map(|(epochs, subjects)| Unknown {
+            all.extend(by_epochs(subjects, range).into_iter().map(|(epochs, subjects)| Unknown {
                 code: checks[*check].code,
                 reason: reason.name(),
                 hides: hides.0.to_vec(),
@@ -90,7 +92,7 @@ impl Unknowns {
                 cure: reason.cure().to_owned(),
                 epochs,
                 count: subjects.len(),
-                subjects: subjects.into_iter().take(MAX_SUBJECTS).cloned().collect(),
+                subjects: first(&subjects, numbers),
             }));
         }
         all
@@ -98,27 +100,27 @@ impl Unknowns {
 
     /// One entry for each cause, such as a silent server, whatever the number of checks that it affects.
     /// The cause of most missing judgements comes first.
-    pub(super) fn by_cause(&self, checks: &[&'static Check], range: &Range) -> Vec<BlindSpot> {
-        let mut causes: BTreeMap<(Reason, Option<&Subject>), Hidden<'_>> = BTreeMap::new();
+    pub(super) fn by_cause(
+        &self,
+        checks: &[&'static Check],
+        numbers: &Numbers,
+        range: &Range,
+    ) -> Vec<BlindSpot> {
+        let mut causes: BTreeMap<(Reason, Option<&Subject>), Hidden> = BTreeMap::new();
         for (Cause { check, reason, hides }, subjects) in &self.by_cause {
-            for (subject, epochs) in subjects {
-                let epochs: Vec<usize> =
-                    epochs.iter().copied().filter(|epoch| range.has_epoch(*epoch)).collect();
-                if epochs.is_empty() {
-                    continue;
-                }
-                for cause in causes_of(*reason, &hides.0, subject) {
-                    let hidden = causes.entry(cause).or_default();
-                    hidden.epochs.extend(&epochs);
-                    hidden.checks.insert(*check);
-                    hidden.judgements += epochs.len();
-                    hidden.subjects.insert(subject);
+            for (epochs, subjects) in by_epochs(subjects, range) {
+                let cause = |number: &Number| cause_of(*reason, &hides.0, numbers.subject(*number));
+                for subjects in subjects.chunk_by(|one, next| cause(one) == cause(next)) {
+                    let (reason, itself) = cause(&subjects[0]);
+                    for by in hides.0.iter().map(Some).chain(hides.0.is_empty().then_some(itself)) {
+                        causes.entry((reason, by)).or_default().add(*check, &epochs, subjects);
+                    }
                 }
             }
         }
         let mut all: Vec<BlindSpot> = causes
             .into_iter()
-            .map(|((reason, by), hidden)| hidden.into_report(reason, by, checks))
+            .map(|((reason, by), hidden)| hidden.into_report(reason, by, checks, numbers))
             .collect();
         // The sort is stable, so causes of equal weight stay in order.
         all.sort_by_key(|blind| Reverse(blind.judgements));
@@ -126,35 +128,74 @@ impl Unknowns {
     }
 }
 
-/// The causes that keep a subject from being judged. A server that did not answer is a cause itself.
-fn causes_of<'a>(
+/// Groups subjects by the epochs of the range in which they were not judged.
+fn by_epochs(subjects: &BTreeMap<Number, Runs>, range: &Range) -> BTreeMap<Runs, Vec<Number>> {
+    let mut groups: BTreeMap<Runs, Vec<Number>> = BTreeMap::new();
+    let subjects: Vec<_> = subjects.iter().collect();
+    for alike in subjects.chunk_by(|(_, one), (_, next)| one == next) {
+        let epochs = range.runs(&each(alike[0].1).collect());
+        if !epochs.is_empty() {
+            groups.entry(epochs).or_default().extend(alike.iter().map(|(number, _)| **number));
+        }
+    }
+    groups
+}
+
+fn each(epochs: &Runs) -> impl Iterator<Item = usize> {
+    epochs.iter().flat_map(|[first, last]| *first..=*last)
+}
+
+/// The subjects that a report lists, in order.
+fn first(subjects: &[Number], numbers: &Numbers) -> Vec<Subject> {
+    let mut first: Vec<&Subject> = Vec::new();
+    for subject in subjects.iter().map(|number| numbers.subject(*number)) {
+        if first.get(MAX_SUBJECTS - 1).is_none_or(|last| subject < *last) {
+            first.insert(first.partition_point(|other| *other < subject), subject);
+            first.truncate(MAX_SUBJECTS);
+        }
+    }
+    first.into_iter().cloned().collect()
+}
+
+/// Why a subject is not judged. A server that did not answer is the cause itself, unless others hide it.
+fn cause_of<'a>(
     reason: Reason,
-    hides: &'a [Subject],
+    hides: &[Subject],
     subject: &'a Subject,
-) -> impl Iterator<Item = (Reason, Option<&'a Subject>)> {
-    let is_silence = matches!(reason, Reason::ServerSilent | Reason::NoPeer);
-    let itself = (is_silence && matches!(subject, Subject::Server { .. })).then_some(subject);
-    let reason = if is_silence { Reason::ServerSilent } else { reason };
-    let without_hides = hides.is_empty().then_some((reason, itself));
-    hides.iter().map(move |by| (reason, Some(by))).chain(without_hides)
+) -> (Reason, Option<&'a Subject>) {
+    if !matches!(reason, Reason::ServerSilent | Reason::NoPeer) {
+        return (reason, None);
+    }
+    let is_cause = hides.is_empty() && matches!(subject, Subject::Server { .. });
+    (Reason::ServerSilent, is_cause.then_some(subject))
 }
 
 /// Everything that one cause hides.
 #[derive(Default)]
-struct Hidden<'a> {
+struct Hidden {
     epochs: BTreeSet<usize>,
     checks: BTreeSet<usize>,
     judgements: usize,
-    subjects: BTreeSet<&'a Subject>,
+    subjects: Vec<Number>,
 }
 
-impl Hidden<'_> {
+impl Hidden {
+    fn add(&mut self, check: usize, epochs: &Runs, subjects: &[Number]) {
+        self.epochs.extend(each(epochs));
+        self.checks.insert(check);
+        self.judgements += each(epochs).count() * subjects.len();
+        self.subjects.extend(subjects);
+    }
+
     fn into_report(
-        self,
+        mut self,
         reason: Reason,
         by: Option<&Subject>,
         checks: &[&'static Check],
+        numbers: &Numbers,
     ) -> BlindSpot {
+        self.subjects.sort_unstable();
+        self.subjects.dedup();
         BlindSpot {
             reason: reason.name(),
             by: by.cloned(),
@@ -164,7 +205,7 @@ impl Hidden<'_> {
             checks: self.checks.iter().map(|check| checks[*check].code).collect(),
             judgements: self.judgements,
             count: self.subjects.len(),
-            subjects: self.subjects.into_iter().take(MAX_SUBJECTS).cloned().collect(),
+            subjects: first(&self.subjects, numbers),
         }
     }
 }

@@ -79,6 +79,27 @@ pub enum Verdict {
     NotApplicable(Option<Closing>),
 }
 
+/// A verdict without anything to add, as nearly all are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Plain {
+    Ok,
+    NotApplicable,
+    Unknown(Reason),
+}
+
+impl From<Plain> for Verdict {
+    fn from(plain: Plain) -> Self {
+        match plain {
+            Plain::Ok => Self::Ok(Closing::cured()),
+            Plain::NotApplicable => Self::NotApplicable(None),
+            Plain::Unknown(reason) => Self::Unknown { reason, hides: Vec::new(), closes: None },
+        }
+    }
+}
+
+/// The subjects of a table in one epoch. All checks on the table share them.
+pub(crate) type Subjects = Arc<[Arc<Subject>]>;
+
 /// The name of the verdict on a subject that could not be judged.
 pub(crate) const UNKNOWN: &str = "unknown";
 
@@ -129,6 +150,8 @@ pub fn with_rows<const N: usize>(
 pub struct Judgement {
     /// Verdicts, each with the members that were seen to be good, in order.
     pub(crate) verdicts: Vec<(Arc<Subject>, Verdict, Vec<SmolStr>)>,
+    /// Further verdicts, by the place of the subject in its table.
+    pub(crate) plain: Vec<(Subjects, Vec<Option<Plain>>)>,
     pub(crate) problems: Vec<(&'static str, String)>,
     pub(crate) exceptions: Vec<(&'static str, Subject, String)>,
     pub(crate) names: BTreeMap<SmolStr, SmolStr>,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::Value;
 use smol_str::SmolStr;
 
-use super::{Closing, EpochContext, FindingDraft, Judgement, Reason, Verdict};
+use super::{Closing, EpochContext, FindingDraft, Judgement, Plain, Reason, Subjects, Verdict};
 use crate::report::Subject;
 use crate::settings::{CheckSettings, Threshold};
 
@@ -28,9 +28,19 @@ impl<'a> Judging<'a> {
         self.judgement
     }
 
-    /// Makes room for the verdicts on so many subjects. A list that grows by itself takes up to twice the memory.
-    pub(crate) fn expect(&mut self, subjects: usize) {
-        self.judgement.verdicts.reserve_exact(subjects);
+    /// Gives verdicts on the subjects of a table, in their order. Those without one may get theirs one by one.
+    pub(crate) fn plain(&mut self, subjects: &Subjects, mut verdicts: Vec<Option<Plain>>) {
+        for (subject, verdict) in subjects.iter().zip(&mut verdicts) {
+            if self.may_lack_a_server(subject) && *verdict == Some(Plain::Ok) {
+                *verdict = Some(Plain::Unknown(Reason::MembershipUnknown));
+            }
+        }
+        self.judgement.plain.push((Arc::clone(subjects), verdicts));
+    }
+
+    /// Whether a server that nobody misses may tell otherwise of a subject.
+    fn may_lack_a_server(&self, subject: &Subject) -> bool {
+        self.context.header_lost && subject.spans_servers()
     }
 
     /// Milliseconds of a threshold that says what is recent. It is never shorter than the time
@@ -141,8 +151,7 @@ impl<'a> Judging<'a> {
         closing: Closing,
     ) {
         let subject = subject.into();
-        // A server that nobody misses may tell otherwise.
-        if self.context.header_lost && subject.spans_servers() {
+        if self.may_lack_a_server(&subject) {
             return self.unknown(subject, Reason::MembershipUnknown, Vec::new());
         }
         let mut members: Vec<SmolStr> = members.into_iter().collect();

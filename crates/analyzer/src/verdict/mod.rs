@@ -7,9 +7,9 @@ mod reason;
 
 pub use crate::report::{Claim, Phrase, Verb};
 pub use fact::{Citation, Fact, entry};
-pub(crate) use judgement::UNKNOWN;
 pub use judgement::{
     Closing, EpochContext, FindingDraft, Judgement, Verdict, millis_between, with_rows,
 };
+pub(crate) use judgement::{Plain, Subjects, UNKNOWN};
 pub use judging::Judging;
 pub use reason::Reason;

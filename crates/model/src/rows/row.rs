@@ -2,7 +2,7 @@
 
 use std::iter::successors;
 use std::marker::PhantomData;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use nats_hindsight_snapshot::Endpoint;
 use serde_json::Value as Json;
@@ -11,6 +11,7 @@ use smol_str::SmolStr;
 use super::cell::{Cell, Value};
 use super::column::{Column, Declared, Table, TableKind};
 use super::data::RowData;
+use super::labels::Labels;
 use super::layout::{ABOVE, NEXT};
 use super::tables;
 
@@ -180,6 +181,18 @@ impl<'a, T: Table> Row<'a, T> {
     /// The text in a column without a copy, if the reply has one there.
     pub fn text(&self, column: Column<T, SmolStr>) -> Option<&'a SmolStr> {
         if let Cell::Text(text) = self.cell(column.declared) { Some(text) } else { None }
+    }
+
+    /// The labels in a column without a copy.
+    ///
+    /// # Errors
+    /// Those of [`Self::get`].
+    pub fn labels(&self, column: Column<T, Labels>) -> Result<&'a Labels, Missing> {
+        static NONE: LazyLock<Labels> = LazyLock::new(Labels::default);
+        match self.cell(column.declared) {
+            Cell::Labels(labels) => Ok(labels),
+            _ => self.get(column).map(|_| &*NONE),
+        }
     }
 
     /// The value in a column.

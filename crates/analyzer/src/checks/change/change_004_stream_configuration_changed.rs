@@ -77,8 +77,9 @@ impl RowCheck for StreamConfigurationChanged {
         // All replicas have the same configuration, so any of them can tell it.
         let row = seen.any_row()?;
         let now = Config { identity: Identity::of(&row)?, values: values(&row) };
-        let Some(before) = past.replace(now.clone()) else { return Err(Reason::FirstEpoch.into()) };
-        let changed: Vec<Change<'_>> = before.changes(&now).collect();
+        let (before, now) = (past.take(), past.insert(now));
+        let before = before.ok_or(Reason::FirstEpoch)?;
+        let changed: Vec<Change<'_>> = before.changes(now).collect();
         let recreated = !before.identity.is_same(&now.identity);
         if changed.is_empty() && !recreated {
             return Ok(Outcome::Ok);
@@ -110,7 +111,7 @@ impl RowCheck for StreamConfigurationChanged {
 }
 
 /// The configuration of a stream, in the order of the columns.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Debug, PartialEq)]
 struct Config {
     identity: Identity,
     values: Vec<Cell>,
@@ -125,7 +126,9 @@ fn settings() -> impl Iterator<Item = &'static Declared> {
 }
 
 fn values(row: &Row<'_, Stream>) -> Vec<Cell> {
-    settings().map(|column| without_own_labels(row.cell(column))).collect()
+    let mut values = Vec::with_capacity(StreamConfigurationChanged::COLUMNS.len());
+    values.extend(settings().map(|column| without_own_labels(row.cell(column))));
+    values
 }
 
 /// From 2.11 on, servers add labels of their own to the metadata.

@@ -33,7 +33,7 @@ impl Counted {
     /// Judges the number. If the warning is the lower threshold, it can be too high, else too low.
     pub(super) fn judge(&self, stream: &Seen<'_, Stream>) -> Judged {
         let metadata = Stream::metadata(stream)?;
-        let (warn, critical) = (self.warn.set_in(&metadata), self.critical.set_in(&metadata));
+        let (warn, critical) = (self.warn.set_in(metadata), self.critical.set_in(metadata));
         let is_most = match (warn, critical) {
             (None, None) => return Ok(Outcome::NotApplicable),
             (Some(warn), Some(critical)) => warn < critical,

@@ -1,6 +1,6 @@
 //! Clusters, by the rows of their servers.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 use std::sync::Arc;
 
@@ -60,8 +60,10 @@ impl<C: ClusterCheck> Follow for Clusters<C> {
     fn judge((tracker, pasts): &mut Self::State, facts: &Self::Facts, out: &mut Judging<'_>) {
         let (census, entries) = facts;
         let clusters = clusters(tracker, census, out);
-        pasts.retain(|key, _| clusters.all.iter().any(|cluster| cluster.key == *key));
-        for cluster in &clusters.all {
+        let keys: BTreeSet<&SmolStr> = clusters.all.iter().map(|cluster| &cluster.key).collect();
+        pasts.retain(|key, _| keys.contains(key));
+        let servers = by_cluster(&clusters.all, entries, C::OR_STATSZ);
+        for (cluster, members) in clusters.all.iter().zip(servers) {
             if cluster.answered.is_empty() {
                 no_server_answered(cluster, out, |_, _| ());
                 continue;
@@ -72,7 +74,7 @@ impl<C: ClusterCheck> Follow for Clusters<C> {
             }
             let (past, heard) = pasts.entry(cluster.key.clone()).or_default();
             let subject = subject_of(cluster);
-            let judged = judge::<C>(cluster, entries, past, out);
+            let judged = judge::<C>(cluster, members, past, out);
             let last = if is_heard(&judged) { heard.replace(out.context.time) } else { *heard };
             let judged = if C::SINCE_BEFORE { since_before(judged, last, out) } else { judged };
             match judged {
@@ -86,15 +88,35 @@ impl<C: ClusterCheck> Follow for Clusters<C> {
     }
 }
 
+/// The servers that answered in each cluster.
+fn by_cluster<'a>(
+    clusters: &[Cluster],
+    entries: &'a Entries<Server>,
+    or_statsz: bool,
+) -> Vec<Vec<Seen<'a, Server>>> {
+    let (mut all, mut places) = (Vec::new(), BTreeMap::new());
+    for cluster in clusters {
+        for id in &cluster.answered {
+            places.entry(id).or_insert_with(Vec::new).push(all.len());
+        }
+        all.push(Vec::new());
+    }
+    for server in entries.iter() {
+        for place in places.get(&server.context().id).into_iter().flatten() {
+            all[*place].push(server.or_statsz(or_statsz));
+        }
+    }
+    all
+}
+
 fn judge<C: ClusterCheck>(
     cluster: &Cluster,
-    entries: &Entries<Server>,
+    members: Vec<Seen<'_, Server>>,
     past: &mut C::Past,
     at: &Judging<'_>,
 ) -> Judged {
-    let members = entries.iter().map(|server| server.or_statsz(C::OR_STATSZ));
-    let members = members.filter(|server| cluster.answered.contains(&server.context().id));
-    let (told, untold): (Vec<_>, Vec<_>) = members.partition(|server| server.row().is_ok());
+    let (told, untold): (Vec<_>, Vec<_>) =
+        members.into_iter().partition(|server| server.row().is_ok());
     let judged = C::judge(&told, past, at);
     if matches!(judged, Ok(Outcome::Bad(_))) {
         return judged;

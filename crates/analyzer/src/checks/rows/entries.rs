@@ -14,7 +14,7 @@ use super::hidden::Hidden;
 use super::history::{self, History};
 use super::identity::Identity;
 use crate::report::Subject;
-use crate::verdict::{Citation, Fact, Judging, Reason};
+use crate::verdict::{Citation, Fact, Judging, Reason, Subjects};
 
 /// A table whose rows are about subjects.
 pub(in crate::checks) trait Entity: Table + Sized + 'static {
@@ -109,6 +109,10 @@ impl ToldRow {
 /// All subjects of a table in one epoch. Checks that see the same endpoints share them.
 pub(in crate::checks) struct Entries<T: Entity> {
     all: Vec<Entry<T>>,
+    /// Their subjects.
+    pub(super) subjects: Subjects,
+    /// The servers that may have further subjects and did not tell their rows, and why.
+    pub(super) silent: Vec<(Arc<Subject>, Reason)>,
     /// Whether a server that may have further subjects did not tell its rows.
     pub(super) incomplete: bool,
     /// Who answered.
@@ -123,10 +127,15 @@ impl<T: Entity> Entries<T> {
         all.sort_by(|a, b| a.subject.cmp(&b.subject));
         // Twenty edge sites may give their servers the same names. The first one stands for all.
         all.dedup_by(|later, first| later.subject == first.subject);
-        let mut entries = Self { all, incomplete: false, attendance };
+        let hides_others = |entry: &mut Entry<T>| {
+            !T::OF_SERVERS && entry.row.is_err() && matches!(*entry.subject, Subject::Server { .. })
+        };
+        let silent = all.extract_if(.., hides_others);
+        let silent: Vec<_> =
+            silent.filter_map(|entry| Some((entry.subject, entry.row.err()?.reason))).collect();
         let is_told = T::KIND.endpoint() != Endpoint::JSZ || are_streams_told(view);
-        entries.incomplete = !is_told || entries.iter().any(|seen| seen.hides_others().is_some());
-        entries
+        let subjects = all.iter().map(|entry| Arc::clone(&entry.subject)).collect();
+        Self { all, subjects, incomplete: !is_told || !silent.is_empty(), silent, attendance }
     }
 
     /// How many subjects there are.
@@ -175,8 +184,8 @@ impl<'a, T: Entity> Seen<'a, T> {
     }
 
     /// The same subject, for a check that can do with the row of STATSZ or not.
-    pub(super) fn or_statsz(self, or_statsz: bool) -> Self {
-        Self { or_statsz, ..self }
+    pub(super) fn or_statsz(&self, or_statsz: bool) -> Self {
+        Self { or_statsz, ..*self }
     }
 
     /// The subject.
@@ -221,12 +230,6 @@ impl<'a, T: Entity> Seen<'a, T> {
             Ok(told) => Ok((told, T::KIND.endpoint())),
             Err(hidden) => second().map(|told| (told, Endpoint::STATSZ)).ok_or(hidden),
         }
-    }
-
-    /// Why nothing is known of what a silent server may have, if the subject is such a server.
-    pub(super) fn hides_others(&self) -> Option<&'a Hidden> {
-        let is_server = || matches!(**self.subject(), Subject::Server { .. });
-        self.entry().row.as_ref().err().filter(|_| !T::OF_SERVERS && is_server())
     }
 
     /// That row, and the server that tells it.

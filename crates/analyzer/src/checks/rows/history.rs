@@ -21,9 +21,11 @@ pub(super) static NONE: History = History { names: BTreeSet::new(), away: BTreeS
 
 impl History {
     pub(super) fn next_epoch(&mut self, attendance: &Attendance) {
-        let unknown = attendance.names().filter(|name| !self.names.contains(*name));
-        let unknown: Vec<SmolStr> = unknown.cloned().collect();
-        self.names.extend(unknown);
+        // Both are in order, and mostly the same.
+        let mut known = self.names.iter();
+        if !attendance.names().all(|name| known.any(|other| other == name)) {
+            self.names.extend(attendance.names().cloned());
+        }
         self.away.extend(attendance.lame_ducks().iter().cloned());
         self.away.retain(|name| !attendance.answered(name));
     }

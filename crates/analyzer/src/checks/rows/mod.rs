@@ -63,7 +63,7 @@ pub(super) use stream::ON_STREAMS;
 use self::history::History;
 use crate::check::{Follow, Scan};
 use crate::report::Subject;
-use crate::verdict::{FindingDraft, Judging, Reason};
+use crate::verdict::{FindingDraft, Judging, Plain, Reason};
 
 /// A check that judges the rows of a table one by one.
 pub(super) trait RowCheck: 'static {
@@ -176,29 +176,29 @@ impl<C: RowCheck> Follow for Rows<C> {
 
 /// Says of the servers that hide some subjects that these are not known.
 fn report_hidden<T: Entity>(entries: &Entries<T>, out: &mut Judging<'_>) {
-    for (server, hidden) in
-        entries.iter().filter_map(|seen| Some((seen.subject(), seen.hides_others()?)))
-    {
-        out.unknown(Arc::clone(server), hidden.reason, Vec::new());
+    for (server, reason) in &entries.silent {
+        out.unknown(Arc::clone(server), *reason, Vec::new());
     }
 }
 
 impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
     /// Judges all subjects but the servers that hide some.
     fn judge_rows(&self, state: &mut Memory<P>, entries: &Entries<T>, out: &mut Judging<'_>) {
-        out.expect(entries.len());
+        let mut plain = vec![None; entries.len()];
         let mut before = std::mem::take(&mut state.subjects).into_iter().peekable();
         let mut lost = Vec::new();
         state.history.next_epoch(&entries.attendance);
-        let subjects = entries.iter_after(&state.history);
-        for seen in subjects.filter(|seen| seen.hides_others().is_none()) {
+        for (seen, plain) in entries.iter_after(&state.history).zip(&mut plain) {
             let seen = seen.or_statsz(self.or_statsz);
             let subject = seen.subject();
             T::report_names(&seen, out);
-            while let Some(other) = before.next_if(|(earlier, _)| earlier < subject) {
-                lost.push(other);
-            }
-            let (key, known) = before.next_if(|(earlier, _)| earlier == subject).unzip();
+            let (key, known) = loop {
+                match before.peek() {
+                    Some((earlier, _)) if earlier == subject => break before.next().unzip(),
+                    Some((earlier, _)) if earlier < subject => lost.extend(before.next()),
+                    _ => break (None, None),
+                }
+            };
             let (judged, known, is_over) = self.judge_seen(&seen, known.unwrap_or_default(), out);
             if known.is_bad || known.past != P::default() {
                 state.subjects.push((key.unwrap_or_else(|| Arc::clone(subject)), known));
@@ -206,16 +206,31 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
             if is_over {
                 out.ok_ended(Arc::clone(subject), [], "it was deleted and made anew".into());
             } else {
-                add(self.columns, subject, Some(&seen), judged, out);
+                *plain = as_plain(&judged);
+                if plain.is_none() {
+                    add(self.columns, subject, Some(&seen), judged, out);
+                }
             }
         }
+        out.plain(&entries.subjects, plain);
         if entries.incomplete {
             out.others_unknown(Reason::ServerSilent);
         }
         lost.extend(before);
-        if lost.is_empty() {
-            return;
+        if !lost.is_empty() {
+            self.judge_all_lost(lost, state, entries, out);
         }
+    }
+
+    /// Judges the subjects that are remembered and of which no reply tells.
+    fn judge_all_lost(
+        &self,
+        lost: Vec<(Arc<Subject>, Known<P>)>,
+        state: &mut Memory<P>,
+        entries: &Entries<T>,
+        out: &mut Judging<'_>,
+    ) {
+        let mut seen = std::mem::take(&mut state.subjects).into_iter().peekable();
         for (subject, mut known) in lost {
             let judged = (self.judge_lost)(&subject, entries, &mut known.past, out)
                 .or_else(|| deleted(entries, out));
@@ -226,10 +241,13 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
             }
             if !is_over {
                 known.unheard += 1;
+                while let Some(earlier) = seen.next_if(|(other, _)| *other < subject) {
+                    state.subjects.push(earlier);
+                }
                 state.subjects.push((subject, known));
             }
         }
-        state.subjects.sort_by(|(a, _), (b, _)| a.cmp(b));
+        state.subjects.extend(seen);
     }
 
     /// Judges a subject that is there. Nothing is compared with an earlier one of the same name, whose finding
@@ -298,6 +316,16 @@ fn since_before(judged: Judged, heard: Option<Timestamp>, at: &Judging<'_>) -> J
     match judged {
         Ok(Outcome::Ok) if !is_whole => Err(Reason::FirstEpoch.into()),
         other => other,
+    }
+}
+
+/// The verdict, if it has nothing to add.
+fn as_plain(judged: &Judged) -> Option<Plain> {
+    match judged {
+        Ok(Outcome::Ok) => Some(Plain::Ok),
+        Ok(Outcome::NotApplicable) => Some(Plain::NotApplicable),
+        Err(Hidden { reason, by }) if by.is_empty() => Some(Plain::Unknown(*reason)),
+        _ => None,
     }
 }
 

@@ -60,19 +60,19 @@ pub(in crate::checks) static SUBJECTS_CRITICAL: Key = count("subjects-critical")
 /// A subject whose owner can set thresholds.
 pub(in crate::checks) trait Owned: Entity {
     /// Its metadata. The column has to be declared.
-    fn metadata(seen: &Seen<'_, Self>) -> Result<Labels, Hidden>;
+    fn metadata<'a>(seen: &Seen<'a, Self>) -> Result<&'a Labels, Hidden>;
 }
 
 impl Owned for Stream {
-    fn metadata(seen: &Seen<'_, Self>) -> Result<Labels, Hidden> {
+    fn metadata<'a>(seen: &Seen<'a, Self>) -> Result<&'a Labels, Hidden> {
         // All replicas have the same configuration, so any of them can tell it.
-        Ok(seen.any_row()?.get(stream::METADATA)?)
+        Ok(seen.any_row()?.labels(stream::METADATA)?)
     }
 }
 
 impl Owned for Consumer {
-    fn metadata(seen: &Seen<'_, Self>) -> Result<Labels, Hidden> {
-        seen.get(consumer::METADATA)
+    fn metadata<'a>(seen: &Seen<'a, Self>) -> Result<&'a Labels, Hidden> {
+        Ok(seen.row()?.labels(consumer::METADATA)?)
     }
 }
 
@@ -105,7 +105,7 @@ impl<W: Watch> RowCheck for Watched<W> {
     const COLUMNS: &'static [&'static Declared] = W::COLUMNS;
 
     fn judge(seen: &Seen<'_, W::Of>, past: &mut W::Past, at: &Judging<'_>) -> Judged {
-        match W::KEY.set_in(&W::Of::metadata(seen)?) {
+        match W::KEY.set_in(W::Of::metadata(seen)?) {
             Some(limit) => W::judge(seen, limit, past, at),
             None => Ok(Outcome::NotApplicable),
         }

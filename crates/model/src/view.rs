@@ -1,10 +1,9 @@
 //! What a check sees of an epoch: the tables that it declared, and the joins of these tables.
 
 use std::any::{Any, TypeId};
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ops::Deref;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
 
@@ -17,16 +16,30 @@ use crate::streams::Streams;
 /// Joins of one epoch, computed for one check and reused by every check that declares the same
 /// endpoints.
 #[derive(Default)]
-pub struct JoinCache {
-    censuses: Joins<TrackedCensus>,
-    rosters: Joins<Roster>,
-    streams: Joins<Streams>,
-    /// Joins that are made elsewhere, by their type.
-    others: RefCell<BTreeMap<(TypeId, Endpoints), Arc<dyn Any + Send + Sync>>>,
-}
+pub struct JoinCache(Mutex<BTreeMap<(TypeId, Endpoints), Arc<Join>>>);
 
-/// Joins, by the endpoints of their tables.
-type Joins<T> = RefCell<BTreeMap<Endpoints, Arc<T>>>;
+/// A join of any type. The first thread that asks makes it, and others wait.
+type Join = OnceLock<Arc<dyn Any + Send + Sync>>;
+
+impl JoinCache {
+    /// The join of a type over the tables of some endpoints, computed on first use.
+    fn join<T: Any + Send + Sync>(&self, endpoints: Endpoints, make: impl Fn() -> T) -> Arc<T> {
+        let join = self.any((TypeId::of::<T>(), endpoints), &|| Arc::new(make()));
+        join.downcast().unwrap_or_else(|_| unreachable!("the type is part of the key"))
+    }
+
+    fn any(
+        &self,
+        key: (TypeId, Endpoints),
+        make: &dyn Fn() -> Arc<dyn Any + Send + Sync>,
+    ) -> Arc<dyn Any + Send + Sync> {
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let join = Arc::clone(all.entry(key).or_default());
+        // A join may stand on others.
+        drop(all);
+        Arc::clone(join.get_or_init(make))
+    }
+}
 
 /// An epoch as one check sees it. It has the methods of [`Tables`].
 #[derive(Clone, Copy)]
@@ -59,42 +72,22 @@ impl<'a> View<'a> {
     pub fn census(&self) -> Arc<TrackedCensus> {
         // A census reads no replies of services.
         let key = self.visible().without(Endpoints::of(Endpoint::VERBS));
-        join(&self.joins.censuses, key, || TrackedCensus::new(Census::of(self)))
+        self.joins.join(key, || TrackedCensus::new(Census::of(self)))
     }
 
     /// The services.
     pub fn roster(&self) -> Arc<Roster> {
-        join(&self.joins.rosters, self.visible(), || Roster::of(self))
+        self.shared(|| Roster::of(self))
     }
 
     /// The streams with their replicas; none without JSZ. A check should declare VARZ as well,
     /// which has the names of servers over HTTP, and ROUTEZ, which has the ids of silent servers.
     pub fn streams(&self) -> Arc<Streams> {
-        join(&self.joins.streams, self.visible(), || Streams::of(self, &self.census()))
+        self.shared(|| Streams::of(self, &self.census()))
     }
-}
 
-impl View<'_> {
     /// A join that a check defines, computed once for all checks that declare the same endpoints.
-    pub fn shared<T: Any + Send + Sync>(&self, make: impl FnOnce() -> T) -> Arc<T> {
-        let key = (TypeId::of::<T>(), self.visible());
-        let known = self.joins.others.borrow().get(&key).cloned();
-        if let Some(known) = known.and_then(|known| known.downcast().ok()) {
-            return known;
-        }
-        let made = Arc::new(make());
-        let kept: Arc<dyn Any + Send + Sync> = Arc::<T>::clone(&made);
-        self.joins.others.borrow_mut().insert(key, kept);
-        made
+    pub fn shared<T: Any + Send + Sync>(&self, make: impl Fn() -> T) -> Arc<T> {
+        self.joins.join(self.visible(), make)
     }
-}
-
-/// The join with a key, computed on first use.
-fn join<T>(joins: &Joins<T>, key: Endpoints, make: impl FnOnce() -> T) -> Arc<T> {
-    if let Some(known) = joins.borrow().get(&key) {
-        return Arc::clone(known);
-    }
-    let made = Arc::new(make());
-    joins.borrow_mut().insert(key, Arc::clone(&made));
-    made
 }

@@ -34,7 +34,7 @@ pub(super) fn epochs(intake: &Intake, pool: &ThreadPool) -> Vec<Identity> {
 fn epochs_of_run(intake: &Intake, run: &[usize]) -> Vec<Identity> {
     let read = |at: &usize| identity(&intake.epochs[*at]);
     let [first, between @ .., last] = run else { return run.iter().map(read).collect() };
-    let (first, last) = (read(first), read(last));
+    let (first, last) = rayon::join(|| read(first), || read(last));
     let ids: BTreeSet<&str> = first.servers.iter().map(|process| process.id.as_str()).collect();
     let is_one_system = !intake.epochs[run[0]].head.run.id.is_empty()
         && last.servers.iter().any(|process| ids.contains(process.id.as_str()));

@@ -40,8 +40,10 @@ impl Job<'_> {
         let tracks = (0..system.tracks.len()).map(|track| self.track(system, track)).collect();
         let mut timeline = Timeline::new(system.label.clone(), self.checks, self.options, tracks);
         let contexts = contexts(system, self.intake);
-        let cache = cache(self.checks).for_epochs(system.epochs.len());
         let prefetch = Prefetch::of(self.window(system));
+        let at_a_time = system.epochs.len().clamp(1, prefetch.window());
+        let cache = cache(self.checks).for_epochs(system.epochs.len());
+        let cache = cache.with_threads(self.pool.current_num_threads() / at_a_time);
         let mut epochs = Vec::with_capacity(system.epochs.len());
         let judged = self.pool.install(|| {
             rayon::scope_fifo(|scope| {

@@ -10,6 +10,7 @@ use nats_hindsight_model::epoch::Epoch;
 use nats_hindsight_model::intake::{EpochIndex, Problem};
 use nats_hindsight_model::{JoinCache, View};
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
+use rayon::prelude::*;
 
 use super::coverage::Requests;
 use super::overview::Joins;
@@ -74,8 +75,12 @@ pub(super) fn observe(
         header_lost: asked.endpoints.is_empty(),
         ..*context
     };
+    // If all threads have an epoch of their own, they would only wait for each other's joins.
+    let in_a_row = if cache.threads() > 1 { 1 } else { checks.len() };
     let outputs = checks
-        .iter()
+        .par_iter()
+        .with_min_len(in_a_row)
+        .with_max_len(in_a_row)
         .map(|check| {
             let view = View::new(&epoch, check.endpoints(), &joins);
             let view = view.with_settings(check.reads_settings());

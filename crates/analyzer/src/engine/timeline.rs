@@ -126,6 +126,7 @@ impl<'a> Timeline<'a> {
             .into_par_iter()
             .zip(&mut track_state.states)
             .zip(&*self.checks)
+            .with_max_len(1)
             .map(|((output, state), check)| {
                 let state = state.as_mut().filter(|_| in_order);
                 judgement(check, self.options, output, state, context)

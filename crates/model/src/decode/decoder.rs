@@ -43,6 +43,8 @@ pub struct DecodeCache {
     pub(super) expected: bool,
     /// Whether replies may come again. In a single epoch they do not, and keeping them takes memory.
     repeats: bool,
+    /// How many threads work on one epoch.
+    threads: usize,
 }
 
 impl Default for DecodeCache {
@@ -57,6 +59,7 @@ impl Default for DecodeCache {
             rows_only: false,
             expected: true,
             repeats: true,
+            threads: 1,
         }
     }
 }
@@ -90,6 +93,17 @@ impl DecodeCache {
     #[must_use]
     pub fn for_epochs(self, count: usize) -> Self {
         Self { repeats: count > 1, ..self }
+    }
+
+    /// The same cache, for epochs of which each has so many threads of the pool to itself.
+    #[must_use]
+    pub fn with_threads(self, threads: usize) -> Self {
+        Self { threads: threads.max(1), ..self }
+    }
+
+    /// How many threads work on one epoch.
+    pub fn threads(&self) -> usize {
+        self.threads
     }
 
     /// Forgets the replies that did not come again since the last call.

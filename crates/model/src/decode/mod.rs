@@ -57,7 +57,7 @@ pub fn load(
 pub fn replies(index: &EpochIndex, wanted: &dyn Fn(&Endpoint) -> bool) -> Epoch {
     let epoch = Epoch::empty(index.head.clone().with_expects(Arc::default()));
     let store = Store::new(epoch, index.limits(), wanted);
-    read(index, wanted, store, &DecodeCache::default()).0
+    read(index, wanted, store, &DecodeCache::default().for_epochs(1)).0
 }
 
 fn read(
@@ -69,7 +69,7 @@ fn read(
     store.with_expected = cache.expected;
     let decoder = ReplyDecoder::new(index.limits(), cache);
     let decode = |lines: &[&Reply<'_>]| decoder.decode(lines);
-    let mut reader = index.reader(wanted, &decode);
+    let mut reader = index.reader(wanted, &decode).with_threads(cache.threads());
     while let Some(lines) = reader.next_lines() {
         for line in lines {
             match line {

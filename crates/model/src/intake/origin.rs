@@ -85,6 +85,15 @@ enum LineReader<'a> {
 }
 
 impl<T: Send> EpochReader<'_, T> {
+    /// The same reader, which unpacks and decodes up to so many frames of a snapshot at a time.
+    #[must_use]
+    pub fn with_threads(mut self, threads: usize) -> Self {
+        if let LineReader::Snapshot(reader) = &mut self.lines {
+            reader.set_threads(threads);
+        }
+        self
+    }
+
     /// The next lines, which may be none; `None` after the last. Lines that do not belong where
     /// they are stored are left out. A line of an unknown kind is a sign of a newer collector, not
     /// a problem, and is returned.

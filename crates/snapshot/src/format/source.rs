@@ -5,7 +5,7 @@ use std::io;
 use std::sync::Arc;
 
 /// Bytes that several threads can read at any offset.
-pub trait ReadAt: Sync {
+pub trait ReadAt: Send + Sync {
     /// Number of bytes.
     fn size(&self) -> io::Result<u64>;
 

@@ -77,7 +77,7 @@ impl Dropped {
 
 /// Whether a line may stand in a frame of this endpoint. A check that reads one endpoint must never
 /// see another through it.
-fn belongs(line: &Line<'_>, endpoint: &Endpoint, uuid: &str) -> bool {
+pub(super) fn belongs(line: &Line<'_>, endpoint: &Endpoint, uuid: &str) -> bool {
     match line {
         Line::Reply(reply) => reply.endpoint == *endpoint,
         Line::Event(_) => *endpoint == Endpoint::EVENTS,

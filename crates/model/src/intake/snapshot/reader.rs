@@ -8,9 +8,10 @@ use std::{io, iter, vec};
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Line, Reply, preamble_of};
 use nats_hindsight_snapshot::lines::{EpochLine, FrameLine};
+use rayon::prelude::*;
 use sha2::{Digest, Sha256};
 
-use super::dropped::Dropped;
+use super::dropped::{Dropped, belongs};
 use super::frames::{FrameReader, FrameRef, SnapshotFiles};
 use crate::expected::Expected;
 use crate::intake::lines::{Decode, Lines, ReadLine};
@@ -18,6 +19,9 @@ use crate::intake::problem::Problem;
 
 /// Lines whose replies are decoded together: the cache looks up many bodies faster than one by one.
 const BATCH: usize = 128;
+
+/// Most frames that are unpacked at a time. Each may be as long as limit `max_frame_length`.
+const MAX_FRAMES: usize = 4;
 
 /// The frames of one epoch.
 #[derive(Debug)]
@@ -72,7 +76,7 @@ impl SnapshotEpoch {
             uuid,
             files: &self.files,
             frames: frames.into_iter(),
-            reader: FrameReader::new(&self.files),
+            readers: vec![FrameReader::new(&self.files)],
             dropped: Dropped::default(),
         }
     }
@@ -106,34 +110,63 @@ pub(in crate::intake) struct SnapshotReader<'a> {
     uuid: &'a str,
     files: &'a SnapshotFiles,
     frames: vec::IntoIter<&'a FrameRef>,
-    reader: FrameReader<'a>,
+    /// One for each frame that is read at a time.
+    readers: Vec<FrameReader<'a>>,
     dropped: Dropped,
 }
 
-impl SnapshotReader<'_> {
+impl<'a> SnapshotReader<'a> {
     /// The lines of the next frame. There are none if the frame cannot be read, and lines that do
     /// not belong there are left out; [`problems`](Self::problems) names both.
     pub(in crate::intake) fn next_frame(&mut self) -> Option<impl Iterator<Item = Line<'_>>> {
         let at = self.frames.next()?;
         let (uuid, dropped) = (self.uuid, &mut self.dropped);
-        let frame = self.reader.frame(at, uuid);
+        let frame = self.readers.first_mut()?.frame(at, uuid);
         let frame = frame.map_err(|(kind, why)| dropped.add_frame(at, kind, &why)).ok();
         let lines = frame.map(|frame| frame.lines()).into_iter().flatten();
         Some(lines.filter(move |line| dropped.admits(line, at, uuid)))
     }
 
-    /// The same, with replies decoded.
-    pub(in crate::intake) fn next_lines<'r, T: 'r>(
+    pub(in crate::intake) fn set_threads(&mut self, threads: usize) {
+        self.readers.resize_with(threads.clamp(1, MAX_FRAMES), || FrameReader::new(self.files));
+    }
+
+    /// The lines of the next frames, with replies decoded. Each frame has a thread, which decodes its first batch:
+    /// replies that take long fill a frame with few lines.
+    pub(in crate::intake) fn next_lines<'r, T: Send + 'r>(
         &'r mut self,
         decode: &'r Decode<'_, T>,
     ) -> Option<Lines<'r, T>> {
-        let mut lines = self.next_frame()?;
-        let batches = iter::from_fn(move || {
-            let mut batch = Vec::with_capacity(BATCH);
-            batch.extend(lines.by_ref().take(BATCH));
-            (!batch.is_empty()).then(|| decode_batch(batch, decode))
-        });
-        Some(Box::new(batches.flatten()))
+        let (uuid, dropped) = (self.uuid, &mut self.dropped);
+        let frames: Vec<_> = self.readers.iter_mut().zip(self.frames.by_ref()).collect();
+        let begin = |(reader, at): (&'r mut FrameReader<'a>, &'a FrameRef)| {
+            let batches = reader.frame(at, uuid).map(|frame| {
+                let mut lines = frame.lines();
+                let mut batches = iter::from_fn(move || next_batch(&mut lines, (at, uuid), decode));
+                batches.next().into_iter().chain(batches)
+            });
+            (at, batches)
+        };
+        let begun: Vec<_> = match frames.len() {
+            0 => return None,
+            1 => frames.into_iter().map(begin).collect(),
+            _ => frames.into_par_iter().map(begin).collect(),
+        };
+        let mut sound = Vec::new();
+        for (at, batches) in begun {
+            match batches {
+                Ok(batches) => sound.push(batches.map(move |batch| (at, batch))),
+                Err((kind, why)) => dropped.add_frame(at, kind, &why),
+            }
+        }
+        Some(Box::new(sound.into_iter().flatten().flat_map(move |(at, (mut lines, decoded))| {
+            lines.retain(|line| dropped.admits(line, at, uuid));
+            let mut decoded = decoded.into_iter();
+            lines.into_iter().filter_map(move |line| match line {
+                Line::Reply(reply) => Some(ReadLine::Reply(reply, decoded.next()?)),
+                other => Some(ReadLine::Other(other)),
+            })
+        })))
     }
 
     /// Problems of the frames that were read.
@@ -142,14 +175,19 @@ impl SnapshotReader<'_> {
     }
 }
 
-fn decode_batch<'r, T>(
-    batch: Vec<Line<'r>>,
+/// The next lines of a frame, and the values of those replies among them that belong there.
+fn next_batch<'r, T>(
+    lines: impl Iterator<Item = Line<'r>>,
+    (at, uuid): (&FrameRef, &str),
     decode: &Decode<'_, T>,
-) -> impl Iterator<Item = ReadLine<'r, T>> + use<'r, T> {
-    let replies: Vec<&Reply<'_>> = batch.iter().filter_map(Line::reply).collect();
-    let mut decoded = decode(&replies).into_iter();
-    batch.into_iter().filter_map(move |line| match line {
-        Line::Reply(reply) => Some(ReadLine::Reply(reply, decoded.next()?)),
-        other => Some(ReadLine::Other(other)),
-    })
+) -> Option<(Vec<Line<'r>>, Vec<T>)> {
+    let mut batch = Vec::with_capacity(BATCH);
+    batch.extend(lines.take(BATCH));
+    batch.first()?;
+    let mut replies: Vec<&Reply<'_>> = Vec::with_capacity(batch.len());
+    replies.extend(
+        batch.iter().filter(|line| belongs(line, &at.endpoint, uuid)).filter_map(Line::reply),
+    );
+    let decoded = decode(&replies);
+    Some((batch, decoded))
 }

@@ -64,7 +64,7 @@ pub(super) fn survey(index: usize, at: &EpochIndex) -> (EpochSurvey, Vec<Problem
     problems.extend(at.problems.iter().cloned());
     problems.extend(unknown_parts(at, &epoch));
     let instances: BTreeSet<&str> =
-        epoch.services.iter().map(|record| record.reply.id.as_str()).collect();
+        epoch.services.iter().map(|record| record.id.as_str()).collect();
     let (servers, silent) = servers(&epoch);
     let streams = streams(at, &epoch).map(|(streams, doubts)| {
         problems.extend(doubts);

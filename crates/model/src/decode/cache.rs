@@ -44,6 +44,7 @@ pub(super) struct Key {
     /// Hash of all bytes.
     body: u64,
     length: usize,
+    shard: usize,
 }
 
 struct Shard<T> {
@@ -82,31 +83,31 @@ impl<T: Clone, const MAX_BYTES: usize, const PREFIX: usize> ByteCache<T, MAX_BYT
     /// The key of some bytes from one origin; `None` if they are too long to be kept.
     pub(super) fn key(&self, origin: impl Hash, bytes: &[u8]) -> Option<Key> {
         let prefix = &bytes[..bytes.len().min(PREFIX)];
-        (bytes.len() <= MAX_LENGTH).then(|| Key {
-            prefix: self.prefix_hasher.hash_one((origin, prefix)),
-            body: self.body_hasher.hash_one(bytes),
-            length: bytes.len(),
+        (bytes.len() <= MAX_LENGTH).then(|| {
+            let prefix = self.prefix_hasher.hash_one((origin, prefix));
+            let shard = (prefix >> 60) as usize % SHARDS;
+            Key { prefix, body: self.body_hasher.hash_one(bytes), length: bytes.len(), shard }
         })
     }
 
-    /// The key of some bytes in two parts.
-    pub(super) fn key_of_parts(&self, parts: (&[u8], &[u8])) -> Option<Key> {
-        let length = parts.0.len() + parts.1.len();
-        (length <= MAX_LENGTH).then(|| Key {
-            prefix: self.prefix_hasher.hash_one(parts),
-            body: self.body_hasher.hash_one(parts),
-            length,
+    /// The key of some bytes in parts, in the shard of this thread. That is for values which thousands of replies
+    /// share: threads that count references to the same one wait for each other.
+    pub(super) fn own_key(&self, parts: &[&[u8]]) -> Option<Key> {
+        let length = parts.iter().map(|part| part.len()).sum();
+        (length <= MAX_LENGTH).then(|| {
+            let body = self.body_hasher.hash_one(parts);
+            Key { prefix: body, body, length, shard: own_shard() }
         })
     }
 
     pub(super) fn get(&self, key: &Key) -> Option<T> {
-        lock(&self.shards[key.shard()]).slot(key).and_then(|slot| slot.find(key)).cloned()
+        lock(&self.shards[key.shard]).slot(key).and_then(|slot| slot.find(key)).cloned()
     }
 
     /// The value that was added last for an origin, in a cache that looks at no prefix.
     pub(super) fn newest(&self, origin: impl Hash) -> Option<T> {
         let key = self.key(origin, &[])?;
-        lock(&self.shards[key.shard()]).slot(&key).map(|slot| slot.newer.value.clone())
+        lock(&self.shards[key.shard]).slot(&key).map(|slot| slot.newer.value.clone())
     }
 
     /// Looks for many values together: each lookup waits for memory, and so they wait side by side.
@@ -114,7 +115,7 @@ impl<T: Clone, const MAX_BYTES: usize, const PREFIX: usize> ByteCache<T, MAX_BYT
         let mut by_shard: [Vec<(usize, Key)>; SHARDS] = Default::default();
         for (at, key) in keys.iter().enumerate() {
             if let Some(key) = key {
-                by_shard[key.shard()].push((at, *key));
+                by_shard[key.shard].push((at, *key));
             }
         }
         let mut values: Vec<Option<T>> = keys.iter().map(|_| None).collect();
@@ -129,9 +130,9 @@ impl<T: Clone, const MAX_BYTES: usize, const PREFIX: usize> ByteCache<T, MAX_BYT
         values
     }
 
-    /// The value of a text; `make` is called only if it is not known.
+    /// The value of a text; `make` is called only if this thread does not know it.
     pub(super) fn get_or_insert_with(&self, text: &str, make: impl FnOnce() -> T) -> T {
-        let Some(key) = self.key((), text.as_bytes()) else { return make() };
+        let Some(key) = self.own_key(&[text.as_bytes()]) else { return make() };
         self.get(&key).unwrap_or_else(|| {
             let made = make();
             self.insert(key, made.clone());
@@ -140,13 +141,18 @@ impl<T: Clone, const MAX_BYTES: usize, const PREFIX: usize> ByteCache<T, MAX_BYT
     }
 
     pub(super) fn insert(&self, key: Key, value: T) {
-        lock(&self.shards[key.shard()]).insert(key, value, MAX_BYTES / SHARDS);
+        lock(&self.shards[key.shard]).insert(key, value, MAX_BYTES / SHARDS);
     }
 
     /// Forgets the values that were not looked for since the last call, and begins the next
     /// generation.
     pub(super) fn next_generation(&self) {
         self.shards.iter().for_each(|shard| lock(shard).next_generation());
+    }
+
+    /// The same in the shard of this thread.
+    pub(super) fn next_own_generation(&self) {
+        lock(&self.shards[own_shard()]).next_generation();
     }
 }
 
@@ -155,10 +161,8 @@ fn lock<T>(shard: &Mutex<T>) -> MutexGuard<'_, T> {
     shard.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-impl Key {
-    fn shard(&self) -> usize {
-        (self.prefix >> 60) as usize % SHARDS
-    }
+fn own_shard() -> usize {
+    rayon::current_thread_index().unwrap_or(0) % SHARDS
 }
 
 impl<T> Slot<T> {

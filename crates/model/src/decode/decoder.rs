@@ -3,8 +3,8 @@
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Limits, Reply};
+use nats_hindsight_snapshot::{Endpoint, Endpoints};
 
 use super::cache::{ByteCache, Key};
 use super::outline::Outlines;
@@ -109,7 +109,6 @@ impl DecodeCache {
     /// Forgets the replies that did not come again since the last call.
     pub fn next_generation(&self) {
         self.replies.next_generation();
-        self.service_parts.next_generation();
     }
 
     /// An epoch without records, in tables that may have served another one before.
@@ -129,9 +128,12 @@ impl DecodeCache {
     }
 
     /// The key of a reply; `None` if it has to be parsed each time. JSZ never repeats, and the
-    /// account of a list of connections without subscriptions is only in the request.
+    /// account of a list of connections without subscriptions is only in the request. Services have a cache of
+    /// their own.
     fn key(&self, line: &Reply<'_>) -> Option<Key> {
-        if !self.repeats || line.endpoint == Endpoint::JSZ || line.without_subscriptions() {
+        const NOT_KEPT: Endpoints =
+            Endpoints::of(Endpoint::VERBS).or(Endpoints::of(&[Endpoint::JSZ]));
+        if !self.repeats || NOT_KEPT.contains(&line.endpoint) || line.without_subscriptions() {
             return None;
         }
         let first_row = line.page().map_or(0, |page| page.offset);
@@ -149,6 +151,7 @@ pub(super) struct ReplyDecoder<'a> {
 
 impl<'a> ReplyDecoder<'a> {
     pub(super) fn new(limits: &'a Limits, cache: &'a DecodeCache) -> Self {
+        cache.service_parts.next_epoch();
         let parser = Parser {
             limits,
             service_parts: &cache.service_parts,
@@ -172,6 +175,9 @@ impl<'a> ReplyDecoder<'a> {
             return lines.iter().map(|_| ParsedReply::Nothing).collect();
         }
         let keys: Vec<Option<Key>> = lines.iter().map(|line| self.cache.key(line)).collect();
+        if keys.iter().all(Option::is_none) {
+            return lines.iter().map(|line| self.parser.parse(line)).collect();
+        }
         let known = self.cache.replies.get_all(&keys);
         let parsed = known.into_iter().zip(keys).zip(lines).map(|((known, key), line)| {
             known.unwrap_or_else(|| {

@@ -58,7 +58,7 @@ impl<'a> EpochLimits<'a> {
         let servers: BTreeSet<&str> =
             epoch.sightings.iter().map(|sighting| sighting.server.id.as_str()).collect();
         let instances: BTreeSet<&str> =
-            epoch.services.iter().map(|record| record.reply.id.as_str()).collect();
+            epoch.services.iter().map(|record| record.id.as_str()).collect();
         let (what, limit, most) = if servers.len() as u64 > max_servers {
             ("servers", "max_servers", max_servers)
         } else if instances.len() as u64 > max_instances {

@@ -80,7 +80,7 @@ impl<'a> Store<'a> {
         match parsed {
             ParsedReply::Nothing => {}
             ParsedReply::Server(reply) => self.add_server_reply(line, &reply),
-            ParsedReply::Instance(reply) => self.add_instance_reply(line, reply),
+            ParsedReply::Instance(id, reply) => self.add_instance_reply(line, id, reply),
             ParsedReply::Unreadable(why) => self.add_malformed(line, &why),
         }
         self.limits.check(&mut self.epoch);
@@ -171,16 +171,17 @@ impl<'a> Store<'a> {
         }
     }
 
-    fn add_instance_reply(&mut self, line: &Reply<'_>, reply: Arc<InstanceReply>) {
+    fn add_instance_reply(&mut self, line: &Reply<'_>, id: SmolStr, reply: Arc<InstanceReply>) {
         for field in &reply.mistyped {
             let why = format!("`{field}` is of another type than the protocol has; passed over");
-            let (endpoint, source) = (line.endpoint.clone(), reply.id.to_string());
+            let (endpoint, source) = (line.endpoint.clone(), id.to_string());
             self.epoch.malformed.push(Malformed { endpoint, source, why });
         }
         let account = line.account.as_deref().map(|id| self.account(id));
         self.epoch.services.push(ServiceRecord {
             endpoint: line.endpoint.clone(),
             account,
+            id,
             reply,
             arrival_us: line.arrival_us,
         });

@@ -97,6 +97,8 @@ pub struct ServiceRecord {
     pub endpoint: Endpoint,
     /// Account id of the connection that asked.
     pub account: Option<SmolStr>,
+    /// Id of the instance.
+    pub id: SmolStr,
     /// The reply.
     pub reply: Arc<InstanceReply>,
     /// Microseconds from the start of the epoch to the arrival.
@@ -108,8 +110,6 @@ pub struct ServiceRecord {
 pub struct InstanceReply {
     /// Service name.
     pub name: SmolStr,
-    /// Instance id.
-    pub id: SmolStr,
     /// Version of the application.
     pub version: Option<SmolStr>,
     /// Metadata, empty if unset; `None` if it cannot be read.

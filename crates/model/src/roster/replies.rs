@@ -19,24 +19,25 @@ impl Roster {
         for record in tables.services() {
             let account = record.account.as_deref().unwrap_or_default();
             let replies = services.entry((account, &record.reply.name)).or_default();
-            replies.push((first_bytes(&record.reply.id), record));
+            replies.push((first_bytes(&record.id), record));
         }
+        let nothing = Instance::default();
         let services: BTreeMap<_, _> = services.into_iter().collect();
         for ((account, name), mut replies) in services {
-            let same = |a: &Reply<'_>, b: &Reply<'_>| a.0 == b.0 && a.1.reply.id == b.1.reply.id;
+            let same = |a: &Reply<'_>, b: &Reply<'_>| a.0 == b.0 && a.1.id == b.1.id;
             // The sort is stable, so replies of one instance stay in their order.
             replies.sort_by_key(|(first, _)| *first);
             for alike in replies.chunk_by_mut(|(a, _), (b, _)| a == b) {
                 if alike.windows(2).any(|two| !same(&two[0], &two[1])) {
-                    alike.sort_by(|(_, one), (_, other)| one.reply.id.cmp(&other.reply.id));
+                    alike.sort_by(|(_, one), (_, other)| one.id.cmp(&other.id));
                 }
             }
             let instances = replies.chunk_by(same).map(|replies| {
-                let mut instance = Instance::default();
+                let mut instance = nothing.clone();
                 for (_, reply) in replies {
                     instance.add_reply(reply);
                 }
-                (replies[0].1.reply.id.clone(), instance)
+                (replies[0].1.id.clone(), instance)
             });
             self.service_mut(account, name).instances = instances.collect();
         }

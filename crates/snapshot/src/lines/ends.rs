@@ -234,9 +234,11 @@ impl<'a> Unparsed<'a> {
     /// Parses the part. A missing part is the default of `T`.
     pub fn parse<T: Default + Deserialize<'a>>(&self) -> Result<T, serde_json::Error> {
         let Some(json) = self.json else { return Ok(T::default()) };
-        json::parse(json).or_else(|error| match self.in_whole_line() {
-            Some(json) => json::parse(json),
-            None => Err(error),
+        json::parse_sound(json).map_or_else(|| json::parse(json), Ok).or_else(|error| {
+            match self.in_whole_line() {
+                Some(json) => json::parse(json),
+                None => Err(error),
+            }
         })
     }
 

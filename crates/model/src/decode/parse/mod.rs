@@ -56,7 +56,7 @@ impl Parser<'_> {
         let parsed = match line.endpoint {
             Endpoint::SRV_PING | Endpoint::SRV_INFO | Endpoint::SRV_STATS => {
                 let instance = services::parse(line, body, self.service_parts);
-                instance.map(|instance| ParsedReply::Instance(Arc::new(instance)))
+                instance.map(|(id, reply)| ParsedReply::Instance(id, reply))
             }
             Endpoint::JSZ => self.parse_streams(line, body).map(server),
             Endpoint::VARZ | Endpoint::STATSZ if port_url(line).is_none() => {

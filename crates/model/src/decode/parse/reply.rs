@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use smol_str::SmolStr;
+
 use crate::epoch::{
     AccountzRecord, ConnzPage, InstanceReply, JszRecord, LeafzRecord, RoutezRecord, ServerIdentity,
     SettingsRecord, StatszRecord, VarzRecord,
@@ -15,8 +17,8 @@ pub(crate) enum ParsedReply {
     Nothing,
     /// A reply of a server.
     Server(Arc<ServerReply>),
-    /// A reply of a service instance.
-    Instance(Arc<InstanceReply>),
+    /// A reply of a service instance, and its id.
+    Instance(SmolStr, Arc<InstanceReply>),
     /// The reason why nothing can be used.
     Unreadable(Arc<str>),
 }

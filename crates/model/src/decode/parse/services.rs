@@ -1,9 +1,9 @@
 //! Replies of service instances.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
-use memchr::{memchr, memmem};
+use memchr::memmem::Finder;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Body, Reply};
 use nats_hindsight_snapshot::wire::{
@@ -32,64 +32,68 @@ struct Announced {
 #[derive(Default)]
 pub(crate) struct ServicePartCache {
     /// Whole replies, found by all of their bytes but the id.
-    alike: ByteCache<InstanceReply, MAX_PART_BYTES>,
+    alike: ByteCache<Arc<InstanceReply>, MAX_PART_BYTES>,
     metadata: ByteCache<Metadata, MAX_PART_BYTES>,
     endpoints: ByteCache<Announced, MAX_PART_BYTES>,
 }
 
 /// Bytes of JSON whose values are kept, for each kind of part.
-const MAX_PART_BYTES: usize = 4 << 20;
+const MAX_PART_BYTES: usize = 32 << 20;
 
 impl ServicePartCache {
-    pub(crate) fn next_generation(&self) {
-        self.alike.next_generation();
-        self.metadata.next_generation();
-        self.endpoints.next_generation();
+    /// Forgets what this thread did not meet in its last epoch.
+    pub(crate) fn next_epoch(&self) {
+        self.alike.next_own_generation();
+        self.metadata.next_own_generation();
+        self.endpoints.next_own_generation();
     }
 }
 
-/// Parses a reply. Mostly the one of another instance that differs only in its id was parsed before.
+/// Parses a reply into its id and the rest. Mostly one that differs at most in its id was parsed before.
 pub(super) fn parse(
     line: &Reply<'_>,
     body: &Body<'_>,
     cache: &ServicePartCache,
-) -> Result<InstanceReply, String> {
-    let id = line.source.as_deref().unwrap_or_default();
-    let key = around(id, body.bytes()).and_then(|parts| cache.alike.key_of_parts(parts));
+) -> Result<(SmolStr, Arc<InstanceReply>), String> {
+    let source = line.source.as_deref().unwrap_or_default();
+    let parts = around(source, body.bytes());
+    let key = parts.and_then(|[before, _, after]| cache.alike.own_key(&[before, after]));
     if let Some(alike) = key.and_then(|key| cache.alike.get(&key)) {
-        return Ok(InstanceReply { id: SmolStr::new(id), ..alike });
+        return Ok((SmolStr::new(source), alike));
     }
-    let reply = read(&line.endpoint, body, cache)?;
-    if let Some(key) = key.filter(|_| reply.id == id) {
-        cache.alike.insert(key, reply.clone());
+    let outline: ServiceOutline<'_> = body.parse().map_err(|error| error.to_string())?;
+    let typed = outline.reply_type.as_deref().is_some_and(|t| t.starts_with(REPLY_TYPE_PREFIX));
+    let id = outline.id.as_deref().filter(|id| !id.is_empty());
+    let (Some(name), Some(id), true) = (owned(outline.name.as_ref()), id, typed) else {
+        let why = "not a reply of a service (a stream that listens to `$SRV` answers too)";
+        return Err(why.to_owned());
+    };
+    let reply = Arc::new(read(&line.endpoint, name, &outline, cache));
+    // Metadata may have a field `id`, too. The parser has to have found the id in the very same place.
+    let is_the_id = parts.is_some_and(|[_, found, _]| std::ptr::eq(found, id.as_bytes()));
+    if let Some(key) = key.filter(|_| is_the_id) {
+        cache.alike.insert(key, Arc::clone(&reply));
     }
-    Ok(reply)
+    Ok((SmolStr::new(id), reply))
 }
 
-/// What stands before and behind the id of an instance. `None` if the id stands there twice, if it cannot be a text as
-/// it is, or if an escape could hide it: then nobody knows without parsing which text is the id.
-fn around<'a>(id: &str, body: &'a [u8]) -> Option<(&'a [u8], &'a [u8])> {
-    let is_plain = !id.is_empty() && !id.contains(|c: char| c == '"' || c.is_ascii_control());
-    let at = memmem::find(body, id.as_bytes()).filter(|_| is_plain)?;
-    let (before, after) = (body.get(..at)?, body.get(at + id.len()..)?);
-    let is_text = before.ends_with(b"\"") && after.starts_with(b"\"");
-    let is_only = memmem::find(after, id.as_bytes()).is_none() && memchr(b'\\', body).is_none();
-    (is_text && is_only).then_some((before, after))
+/// Cuts a body before and behind an id, if the first field `id` has it as a text without escapes.
+fn around<'a>(id: &str, body: &'a [u8]) -> Option<[&'a [u8]; 3]> {
+    static FIELD: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(b"\"id\":"));
+    let value = body.get(FIELD.find(body)? + FIELD.needle().len()..)?;
+    let text = value.trim_ascii_start().strip_prefix(b"\"")?;
+    let (found, after) = text.split_at_checked(id.len())?;
+    let is_plain = id.bytes().fold(true, |all, byte| all & !matches!(byte, b'"' | b'\\' | 0..b' '));
+    let is_id = is_plain && !id.is_empty() && found == id.as_bytes();
+    is_id.then(|| [&body[..body.len() - text.len()], found, after])
 }
 
 fn read(
     endpoint: &Endpoint,
-    body: &Body<'_>,
+    name: SmolStr,
+    reply: &ServiceOutline<'_>,
     cache: &ServicePartCache,
-) -> Result<InstanceReply, String> {
-    let reply: ServiceOutline<'_> = body.parse().map_err(|error| error.to_string())?;
-    let typed = reply.reply_type.as_deref().is_some_and(|t| t.starts_with(REPLY_TYPE_PREFIX));
-    let (Some(name), Some(id), true) =
-        (owned(reply.name.as_ref()), owned(reply.id.as_ref()), typed)
-    else {
-        let why = "not a reply of a service (a stream that listens to `$SRV` answers too)";
-        return Err(why.to_owned());
-    };
+) -> InstanceReply {
     let metadata = match reply.metadata {
         Some(raw) => cache.metadata.get_or_insert_with(raw.get(), || metadata(Some(raw))),
         None => metadata(None),
@@ -101,15 +105,14 @@ fn read(
         }
         raw => announced(raw),
     };
-    Ok(InstanceReply {
+    InstanceReply {
         name,
-        id,
         version: owned(reply.version.as_ref()),
         started: time(reply.started.as_deref()),
         mistyped: mistyped(&metadata, &announced),
         metadata,
         endpoints: announced.endpoints,
-    })
+    }
 }
 
 /// Fields of another type than the protocol has. Client libraries differ in these.
@@ -155,25 +158,55 @@ fn served(endpoint: ServiceEndpoint<'_>) -> ServedEndpoint {
 
 #[cfg(test)]
 mod tests {
-    use super::around;
+    use super::{Arc, Body, Endpoint, Reply, ServicePartCache, parse};
+
+    fn line(source: &str) -> Reply<'_> {
+        Reply {
+            endpoint: Endpoint::SRV_PING,
+            subject: "".into(),
+            source: Some(source.into()),
+            account: None,
+            arrival_us: 0,
+            rtt_us: 0,
+            body: None,
+            extra: None,
+        }
+    }
+
+    fn body(fields: &str, id: &str) -> String {
+        format!(r#"{{"type":"io.nats.micro.v1.ping_response","name":"x",{fields}}}"#)
+            .replace('@', id)
+    }
 
     #[test]
-    fn an_id_is_found_only_where_nothing_else_can_be_meant() {
-        let found = |id: &str, body: &str| {
-            let (before, after) = around(id, body.as_bytes())?;
-            Some((before.len(), after.len()))
-        };
-        assert_eq!(found("A1", r#"{"id":"A1","name":"x"}"#), Some((7, 13)));
-        for (id, body) in [
-            ("", r#"{"id":""}"#),
-            ("A1", r#"{"id":"B1"}"#),
-            ("A1", r#"{"id":"A12"}"#),
-            ("A1", r#"{"id":"A1","metadata":{"pod":"A1"}}"#),
-            ("A1", r#"{"metadata":{"pod":"A1"},"id":"\u00411"}"#),
-            (r#"A1","version":"2"#, r#"{"id":"A1","version":"2"}"#),
-            ("A\t1", "{\"id\":\"A\t1\"}"),
+    fn instances_share_what_they_have_in_common() {
+        let cache = ServicePartCache::default();
+        let [(a, of_a), (b, of_b)] = ["A1", "B22"].map(|id| {
+            let body = body(r#""id": "@","description":"a.\u003e""#, id);
+            parse(&line(id), &Body::new(body.as_bytes()), &cache).unwrap()
+        });
+        assert_eq!([a, b], ["A1", "B22"]);
+        assert!(Arc::ptr_eq(&of_a, &of_b));
+    }
+
+    #[test]
+    fn a_reply_reads_the_same_whatever_was_read_before() {
+        let cache = ServicePartCache::default();
+        for fields in [
+            r#""id":"@""#,
+            r#""id":"A1""#,
+            r#""id":"@2""#,
+            r#""id":"@","metadata":{"pod":"@"}"#,
+            r#""metadata":{"id":"@"},"id":"A1""#,
+            r#""metadata":{"id":"@"},"id":"\u00411""#,
         ] {
-            assert_eq!(found(id, body), None, "{body}");
+            for id in ["A1", "B1", "", r#"A1","version":"2"#, "A\t1", r"\u00411"] {
+                let body = body(fields, id);
+                let read =
+                    |cache| format!("{:?}", parse(&line(id), &Body::new(body.as_bytes()), cache));
+                let empty = ServicePartCache::default();
+                assert_eq!(read(&cache), read(&empty), "{body}");
+            }
         }
     }
 }

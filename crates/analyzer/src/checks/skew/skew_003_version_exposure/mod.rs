@@ -110,7 +110,7 @@ fn served(record: &ServiceRecord) -> Option<((ServiceKey, SmolStr), Reading)> {
     };
     let counts = [sum(|endpoint| endpoint.requests)?, sum(|endpoint| endpoint.errors)?];
     let key = (record.account.clone().unwrap_or_default(), record.reply.name.clone());
-    Some(((key, record.reply.id.clone()), Reading { started: record.reply.started?, counts }))
+    Some(((key, record.id.clone()), Reading { started: record.reply.started?, counts }))
 }
 
 /// The counters of a server, if its reply has both and its start.

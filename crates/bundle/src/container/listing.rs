@@ -1,8 +1,10 @@
 //! Collects the entries of a container and limits what they can unpack to together.
 
+use std::borrow::Cow;
 use std::ops::ControlFlow;
 
 use nats_hindsight_snapshot::format::Limits;
+use nats_hindsight_snapshot::json::utf8;
 
 use super::contents::{Container, Kind};
 use super::entry::{Entry, Location, Refusal};
@@ -80,7 +82,8 @@ impl<'a> Listing<'a> {
                 format!("longer names than limit `max_names` allows ({max_names} bytes in total)");
             return self.stop(offset, &text);
         }
-        let name = String::from_utf8_lossy(found.name);
+        let name =
+            utf8(found.name).map_or_else(|| String::from_utf8_lossy(found.name), Cow::Borrowed);
         if found.name.len() as u64 > max_entry_name {
             let text = format!(
                 "has a name of {} bytes, limit `max_entry_name` is {max_entry_name}; it is skipped",
@@ -100,7 +103,7 @@ impl<'a> Listing<'a> {
             length: found.length,
             stored: found.stored,
             crc: found.crc,
-            lossy_name: matches!(name, std::borrow::Cow::Owned(_)),
+            lossy_name: matches!(name, Cow::Owned(_)),
             refused: found.refused,
             name: start..self.names.len(),
             location: found.location,
@@ -182,5 +185,5 @@ fn has_unsafe_path(name: &str) -> bool {
     name.starts_with(['/', '\\'])
         || drive
         || name.contains('\0')
-        || name.split(['/', '\\']).any(|part| part == "..")
+        || (name.contains("..") && name.split(['/', '\\']).any(|part| part == ".."))
 }

@@ -211,10 +211,14 @@ impl Window {
         }
         let from = self.position(offset);
         match LocalHeader::parse(&self.bytes[from..self.filled]) {
-            Ok(local) if String::from_utf8_lossy(local.name) != name => Err(Problem::new(
-                "entry_damaged",
-                "is damaged: the directory and the entry itself have different names",
-            )),
+            Ok(local)
+                if local.name != name.as_bytes() && String::from_utf8_lossy(local.name) != name =>
+            {
+                Err(Problem::new(
+                    "entry_damaged",
+                    "is damaged: the directory and the entry itself have different names",
+                ))
+            }
             Ok(local) if (local.method == local_header::DEFLATED) != entry.deflated => {
                 Err(Problem::new(
                     "entry_damaged",

@@ -10,11 +10,9 @@
 mod recognise;
 pub mod saved;
 
-use std::fmt;
-
+use nats_hindsight_snapshot::json::{Cursor, parse_sound, utf8};
 use nats_hindsight_snapshot::wire::{ApiError, BareReply, ServerIdentity};
-use serde::Deserialize;
-use serde::de::{Deserializer, Error, IgnoredAny, MapAccess, Visitor};
+use serde::de::Error as _;
 use serde_json::value::RawValue;
 
 pub use recognise::recognise;
@@ -58,7 +56,7 @@ pub fn split(bytes: &[u8]) -> Result<Document<'_>, Problem> {
         Problem::new("document_damaged", format!("cannot be read as JSON: {error}"))
     };
     // Most documents are sound objects, and one pass takes them apart.
-    let object = std::str::from_utf8(bytes).ok().map(|text| text.trim_matches(BLANKS));
+    let object = utf8(bytes).map(|text| text.trim_matches(BLANKS));
     if let Some(object) = object.filter(|text| text.starts_with('{'))
         && let Ok(document) = split_object(object)
     {
@@ -84,60 +82,49 @@ fn bare(body: &str) -> Document<'_> {
 
 /// Takes a JSON object apart.
 fn split_object(whole: &str) -> Result<Document<'_>, serde_json::Error> {
-    let parts: Parts<'_> = serde_json::from_str(whole)?;
+    let parts = Parts::of(whole).map_err(serde_json::Error::custom)?;
     let reply = parts.data.is_some() || parts.statsz.is_some() || parts.error.is_some();
-    let Some(server) = parts.server.filter(|server| reply && server.get().starts_with('{')) else {
+    let Some(server) = parts.server.filter(|server| reply && server.starts_with('{')) else {
         return Ok(bare(whole));
     };
     let is_statsz = parts.statsz.is_some() && parts.data.is_none();
-    let body = parts.data.or(parts.statsz).map(RawValue::get).filter(|body| *body != "null");
+    let body = parts.data.or(parts.statsz).filter(|body| *body != "null");
     let error = match parts.error {
-        Some(error) => serde_json::from_str(error.get())?,
+        Some(error) => serde_json::from_str(error)?,
         None => None,
     };
-    Ok(Document { server: Some(serde_json::from_str(server.get())?), body, is_statsz, error })
+    let server = parse_sound(server.as_bytes()).map_or_else(|| serde_json::from_str(server), Ok)?;
+    Ok(Document { server: Some(server), body, is_statsz, error })
 }
 
 /// The fields of an envelope.
 #[derive(Default)]
 struct Parts<'a> {
-    server: Option<&'a RawValue>,
-    data: Option<&'a RawValue>,
-    statsz: Option<&'a RawValue>,
-    error: Option<&'a RawValue>,
+    server: Option<&'a str>,
+    data: Option<&'a str>,
+    statsz: Option<&'a str>,
+    error: Option<&'a str>,
 }
 
-impl<'de> Deserialize<'de> for Parts<'de> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Object;
-        impl<'de> Visitor<'de> for Object {
-            type Value = Parts<'de>;
-
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("an object")
+impl<'a> Parts<'a> {
+    fn of(object: &'a str) -> Result<Self, String> {
+        let (mut parts, mut keys, mut why) = (Self::default(), recognise::Keys::default(), None);
+        let mut json = Cursor::new(object);
+        let read = json.object(|json, key| {
+            let value = Some(json.raw()?);
+            match &*keys.add(key.clone()).map_err(|repeated| why = Some(repeated)).ok()? {
+                "server" => parts.server = value,
+                "data" => parts.data = value,
+                "statsz" => parts.statsz = value,
+                "error" => parts.error = value,
+                _ => {}
             }
-
-            fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Parts<'de>, A::Error> {
-                let mut parts = Parts::default();
-                let mut keys = recognise::Keys::default();
-                while let Some(key) = map.next_key()? {
-                    let key = keys.add(key).map_err(A::Error::custom)?;
-                    let part = match &*key {
-                        "server" => &mut parts.server,
-                        "data" => &mut parts.data,
-                        "statsz" => &mut parts.statsz,
-                        "error" => &mut parts.error,
-                        _ => {
-                            map.next_value::<IgnoredAny>()?;
-                            continue;
-                        }
-                    };
-                    *part = Some(map.next_value()?);
-                }
-                Ok(parts)
-            }
-        }
-        deserializer.deserialize_map(Object)
+            Some(())
+        });
+        let read = read.filter(|()| json.peek().is_none()).map(|()| parts);
+        read.ok_or_else(|| {
+            why.unwrap_or_else(|| format!("it is damaged at byte {}", json.position()))
+        })
     }
 }
 

@@ -13,7 +13,7 @@ use serde_json::value::RawValue;
 /// A key, borrowed if it has no escapes.
 #[derive(Deserialize)]
 #[serde(transparent)]
-pub(super) struct Key<'a>(#[serde(borrow)] Cow<'a, str>);
+struct Key<'a>(#[serde(borrow)] Cow<'a, str>);
 
 /// The keys of one object.
 #[derive(Default)]
@@ -21,7 +21,7 @@ pub(super) struct Keys<'a>(BTreeSet<Cow<'a, str>>);
 
 impl<'a> Keys<'a> {
     /// Adds a key and returns it. Fails if the object repeats it.
-    pub(super) fn add(&mut self, Key(key): Key<'a>) -> Result<Cow<'a, str>, String> {
+    pub(super) fn add(&mut self, key: Cow<'a, str>) -> Result<Cow<'a, str>, String> {
         if !self.0.insert(key.clone()) {
             return Err(format!("the key `{}` is repeated", crate::problem::shortened(&key)));
         }
@@ -142,7 +142,7 @@ impl<'de> Deserialize<'de> for Features<'de> {
 
             fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Features<'de>, A::Error> {
                 let mut features = Features { objects: true, ..Features::default() };
-                while let Some(key) = map.next_key()? {
+                while let Some(Key(key)) = map.next_key()? {
                     let key = features.keys.add(key).map_err(A::Error::custom)?;
                     let value: &RawValue = map.next_value()?;
                     match &*key {

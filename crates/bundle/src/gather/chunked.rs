@@ -1,9 +1,11 @@
 //! Reads the manifest chunk by chunk. Held as a whole, it would take most of the memory that
 //! opening an archive needs.
 
-use serde::Deserialize;
+use std::borrow::Cow;
 
-use super::manifest::{OnEntry, Tag, Text, gather};
+use nats_hindsight_snapshot::json::{Cursor, utf8};
+
+use super::manifest::{OnEntry, Tag, gather};
 use super::texts::TextTable;
 
 /// Reads the members of the manifest's only object as they arrive.
@@ -17,14 +19,6 @@ pub(super) struct ChunkedManifest {
     ended: bool,
 }
 
-/// A value, as far as a chunk has it.
-enum Parsed<T> {
-    /// The value, and the position after it.
-    Complete(T, usize),
-    /// The value does not end in this chunk.
-    Incomplete,
-}
-
 impl ChunkedManifest {
     /// Passes every complete member to `each` and returns how many bytes were used. `None` if this
     /// is not a manifest or `each` fails.
@@ -35,86 +29,36 @@ impl ChunkedManifest {
         texts: &mut TextTable,
         each: OnEntry<'_>,
     ) -> Option<usize> {
-        let mut done = 0;
-        loop {
-            match self.next(chunk, done, texts, each)? {
-                Parsed::Complete((), end) => done = end,
-                Parsed::Incomplete if last && !self.ended => return None,
-                Parsed::Incomplete => return Some(if last { chunk.len() } else { done }),
-            }
-        }
-    }
-
-    /// Reads one part: the beginning, a member, or the end.
-    fn next(
-        &mut self,
-        chunk: &[u8],
-        at: usize,
-        texts: &mut TextTable,
-        each: OnEntry<'_>,
-    ) -> Option<Parsed<()>> {
-        let at = skip_white_space(chunk, at);
-        match chunk.get(at) {
-            None => Some(Parsed::Incomplete),
-            Some(_) if self.ended => None,
-            Some(b'{') if !self.begun => {
-                self.begun = true;
-                Some(Parsed::Complete((), at + 1))
-            }
-            Some(b'}') if self.begun => {
+        // A chunk may end within a character.
+        let text = utf8(chunk).or_else(|| Some(chunk.utf8_chunks().next()?.valid()))?;
+        let mut json = Cursor::new(text);
+        self.begun = self.begun || json.pass(b'{').is_some();
+        let mut done = json.position();
+        while self.begun && !self.ended {
+            if json.pass(b'}').is_some() {
                 self.ended = true;
-                Some(Parsed::Complete((), at + 1))
+            } else {
+                // If it is not just cut off, it is still there after the last chunk.
+                let Some((path, tags)) = self.member(&mut json) else { break };
+                each(&path, gather(&tags, texts), texts).ok()?;
+                self.has_members = true;
             }
-            Some(b',') if self.has_members => {
-                self.member(chunk, skip_white_space(chunk, at + 1), texts, each)
-            }
-            Some(b'"') if self.begun && !self.has_members => self.member(chunk, at, texts, each),
-            Some(_) => None,
+            done = json.position();
         }
+        if self.ended && json.peek().is_none() {
+            done = json.position();
+        }
+        (!last || (self.ended && done == chunk.len())).then_some(done)
     }
 
     /// Reads one member: the name of an entry and its tags.
-    fn member(
-        &mut self,
-        chunk: &[u8],
-        start: usize,
-        texts: &mut TextTable,
-        each: OnEntry<'_>,
-    ) -> Option<Parsed<()>> {
-        let Parsed::Complete(Text(path), end) = value::<Text<'_>>(chunk, start)? else {
-            return Some(Parsed::Incomplete);
-        };
-        let colon = skip_white_space(chunk, end);
-        match chunk.get(colon) {
-            Some(b':') => {}
-            Some(_) => return None,
-            None => return Some(Parsed::Incomplete),
+    fn member<'a>(&self, json: &mut Cursor<'a>) -> Option<(Cow<'a, str>, Vec<Tag<'a>>)> {
+        if self.has_members {
+            json.pass(b',')?;
         }
-        let tags = value::<Option<Vec<Tag<'_>>>>(chunk, skip_white_space(chunk, colon + 1))?;
-        let Parsed::Complete(tags, end) = tags else { return Some(Parsed::Incomplete) };
-        let tags = gather(&tags.unwrap_or_default(), texts);
-        each(&path, tags, texts).ok()?;
-        self.has_members = true;
-        Some(Parsed::Complete((), end))
-    }
-}
-
-/// The position of the next character that is not white space.
-fn skip_white_space(chunk: &[u8], from: usize) -> usize {
-    let rest = chunk.get(from..).unwrap_or(&[]);
-    let blank = rest.iter().take_while(|byte| matches!(byte, b' ' | b'\n' | b'\r' | b'\t'));
-    from + blank.count()
-}
-
-/// Parses a value. A value at the end of a chunk may continue in the next.
-fn value<'a, T: Deserialize<'a>>(chunk: &'a [u8], from: usize) -> Option<Parsed<T>> {
-    let rest = chunk.get(from..).unwrap_or(&[]);
-    let mut values = serde_json::Deserializer::from_slice(rest).into_iter::<T>();
-    match values.next() {
-        None => Some(Parsed::Incomplete),
-        Some(Ok(value)) => Some(Parsed::Complete(value, from + values.byte_offset())),
-        Some(Err(error)) if error.is_eof() => Some(Parsed::Incomplete),
-        Some(Err(_)) => None,
+        let path = json.text()?;
+        json.pass(b':')?;
+        Some((path, json.parse::<Option<_>>()?.unwrap_or_default()))
     }
 }
 

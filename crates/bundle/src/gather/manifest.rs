@@ -61,7 +61,7 @@ pub(super) struct Tag<'a> {
 /// A string, borrowed if it has no escapes.
 #[derive(Deserialize)]
 #[serde(transparent)]
-pub(super) struct Text<'a>(#[serde(borrow)] pub(super) Cow<'a, str>);
+struct Text<'a>(#[serde(borrow)] Cow<'a, str>);
 
 impl<'de> Visitor<'de> for Manifest<'_> {
     type Value = ();

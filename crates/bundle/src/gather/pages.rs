@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use foldhash::fast::RandomState;
 use nats_hindsight_snapshot::format::Limits;
 
 use super::artifact::{Artifact, ArtifactKind};
@@ -61,7 +62,7 @@ impl RunPages {
 
 /// The entries of a run by name, with forward slashes and without the folder around the run.
 struct EntriesByName<'a> {
-    first: HashMap<Cow<'a, str>, usize>,
+    first: HashMap<Cow<'a, str>, usize, RandomState>,
     /// Further entries with the same name, by the index of the first.
     further: HashMap<usize, Vec<usize>>,
     /// For each entry, whether the manifest lists it.
@@ -70,7 +71,8 @@ struct EntriesByName<'a> {
 
 impl<'a> EntriesByName<'a> {
     fn new(root: &str, members: &RunEntries, container: &'a Container) -> Self {
-        let mut first = HashMap::with_capacity(members.entries.len());
+        let mut first =
+            HashMap::with_capacity_and_hasher(members.entries.len(), RandomState::default());
         let mut further: HashMap<usize, Vec<usize>> = HashMap::new();
         for index in &members.entries {
             match first.entry(below_root(container.name(*index), root)) {

@@ -16,7 +16,11 @@ const MANIFEST: &str = "capture/misc/manifest.json";
 /// A name with forward slashes. Archives made on Windows have backslashes in some names, and
 /// repacking may change them.
 pub(super) fn with_slashes(name: &str) -> Cow<'_, str> {
-    if name.contains('\\') { Cow::Owned(name.replace('\\', "/")) } else { Cow::Borrowed(name) }
+    if memchr::memchr(b'\\', name.as_bytes()).is_some() {
+        Cow::Owned(name.replace('\\', "/"))
+    } else {
+        Cow::Borrowed(name)
+    }
 }
 
 /// Whether this is the manifest of the run in folder `root`.

@@ -3,6 +3,8 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use foldhash::fast::RandomState;
+
 /// Number of a text in a [`TextTable`]; 0 means no text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(super) struct TextId(u32);
@@ -10,7 +12,7 @@ pub(super) struct TextId(u32);
 /// Texts by number. A large archive repeats a few thousand names a million times.
 #[derive(Debug, Default)]
 pub(super) struct TextTable {
-    ids: HashMap<Arc<str>, TextId>,
+    ids: HashMap<Arc<str>, TextId, RandomState>,
     texts: Vec<Arc<str>>,
 }
 

@@ -98,7 +98,7 @@ impl<'a> Reader<'_, 'a> {
     fn envelope(&mut self, json: &mut Cursor<'a>, whole: &Rows) -> Option<ReadReply<'a>> {
         let (mut server, mut rows, mut refused) = (None, None, false);
         json.object(|json, name| {
-            match name {
+            match &**name {
                 "server" => server = json.parse()?,
                 "data" | "statsz" if rows.is_some() => self.refuse(TWICE)?,
                 "data" | "statsz" => rows = Some(self.whole(json, whole)?),

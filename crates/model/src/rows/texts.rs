@@ -41,7 +41,7 @@ fn name(json: &mut Cursor<'_>, found: &mut dyn FnMut(SmolStr)) -> Option<()> {
         json.text().map(|text| found(SmolStr::new(text)))
     };
     match json.peek()? {
-        b'{' => json.object(|json, key| take(json, matches!(key, "name" | "subject"))),
+        b'{' => json.object(|json, key| take(json, matches!(&**key, "name" | "subject"))),
         _ => take(json, true),
     }
 }

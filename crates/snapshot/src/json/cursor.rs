@@ -93,7 +93,10 @@ impl<'a> Cursor<'a> {
 
     /// Goes through an object. `field` gets the name of each field, and has to pass its value.
     #[inline]
-    pub fn object(&mut self, mut field: impl FnMut(&mut Self, &str) -> Option<()>) -> Option<()> {
+    pub fn object(
+        &mut self,
+        mut field: impl FnMut(&mut Self, &Cow<'a, str>) -> Option<()>,
+    ) -> Option<()> {
         self.parts(*b"{}", |json| {
             let name = json.text()?;
             json.pass(b':')?;

@@ -6,17 +6,17 @@ use std::fmt;
 use serde::de::{IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 
-use super::list;
+use super::{list, text};
 
 /// One page of CONNZ.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 pub struct Connz<'a> {
     /// Server id.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub server_id: Option<Cow<'a, str>>,
     /// The server's clock, RFC 3339.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub now: Option<Cow<'a, str>>,
     /// Rows in this page.
     pub num_connections: Option<u64>,
@@ -38,40 +38,40 @@ pub struct Connection<'a> {
     /// Connection id, unique while the server process lives.
     pub cid: Option<u64>,
     /// `Client`, `Leafnode`, …
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub kind: Option<Cow<'a, str>>,
     /// Name the client chose; for a leaf connection the leaf server's name.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub name: Option<Cow<'a, str>>,
     /// Language the client says it is written in.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub lang: Option<Cow<'a, str>>,
     /// Version of the client library.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub version: Option<Cow<'a, str>>,
     /// Address of the client.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub ip: Option<Cow<'a, str>>,
     /// Account; only when asked for with `auth`.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub account: Option<Cow<'a, str>>,
     /// Display name of the account; on 2.10 that of the user, in operator mode only.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub name_tag: Option<Cow<'a, str>>,
     /// The user, unless that is a secret: a public nkey, or `[REDACTED]`.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub authorized_user: Option<Cow<'a, str>>,
     /// JWT of the user, in operator mode, without its signature; hidden for bearer tokens.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub jwt: Option<Cow<'a, str>>,
     /// Start of the connection, RFC 3339.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub start: Option<Cow<'a, str>>,
     /// End of a closed connection, RFC 3339.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub stop: Option<Cow<'a, str>>,
     /// Why a closed connection ended.
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "text")]
     pub reason: Option<Cow<'a, str>>,
     /// Subscriptions that have to do with services, asked for plainly.
     #[serde(borrow)]

@@ -1,7 +1,8 @@
 //! Servers with their lists of connections, and why a list does not show them all.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
+use foldhash::fast::RandomState;
 use nats_hindsight_model::View;
 use nats_hindsight_model::connection_lists::{ConnectionList, Extent, connection_lists};
 use nats_hindsight_model::epoch::ToldReply;
@@ -51,12 +52,18 @@ pub(in crate::checks) fn open_connections<T>(
             Extent::Incomplete => return Some(Err(Reason::ConnectionsIncomplete)),
             Extent::Nothing => return None,
         }
-        let mut seen = BTreeSet::new();
-        let mut clients = clients(pages.get(id)?, name);
-        // Several lists may show a connection, and one that moved to another page stands twice.
-        clients.retain(|told| seen.insert(told.row.get(open::ID).ok()));
+        let clients = each_once(clients(pages.get(id)?, name));
         Some(take(clients).map_err(|_| Reason::FieldUnseen))
     })
+}
+
+/// Several lists may show a connection, and one that moved to another page stands twice. The first one counts.
+fn each_once(mut clients: Vec<Told<'_, Connection>>) -> Vec<Told<'_, Connection>> {
+    #[expect(clippy::disallowed_types, reason = "it is only searched")]
+    let mut seen =
+        std::collections::HashSet::with_capacity_and_hasher(clients.len(), RandomState::default());
+    clients.retain(|told| seen.insert(told.row.get(open::ID).ok()));
+    clients
 }
 
 /// Takes something from the last connections that ended on each server, if they are not only those of
@@ -86,8 +93,8 @@ fn clients<'a, P: Table, C: Connections>(
 ) -> Vec<Told<'a, C>> {
     let rows = pages.iter().flat_map(|page| page.row.below::<C>().map(move |row| (row, page.bare)));
     let is_client = |row: &Row<'_, C>| {
-        let text = |column| row.get(column).unwrap_or_default();
-        matches!(&*text(C::WHAT), "Client" | "") && text(C::NAME) != COLLECTOR
+        let text = |column| row.text(column).map_or("", SmolStr::as_str);
+        matches!(text(C::WHAT), "Client" | "") && text(C::NAME) != COLLECTOR
     };
     rows.filter(|(row, _)| is_client(row)).map(|(row, bare)| Told { row, server, bare }).collect()
 }

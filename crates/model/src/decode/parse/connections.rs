@@ -1,12 +1,16 @@
 //! CONNZ, reduced to the connections that subscribe to `$SRV` or carry a JWT.
 
 use jiff::Timestamp;
+use memchr::memchr2;
 use nats_hindsight_snapshot::wire::{Connection, Connz, UserClaims};
 use smol_str::SmolStr;
 
 use super::reply::Content;
 use super::text::{owned, time};
 use crate::epoch::{ConnectionRecord, ConnzPage, Credential, Expiry, ServerIdentity};
+use crate::rows::Row;
+use crate::rows::tables::ConnectionPage;
+use crate::rows::tables::connection::open;
 
 /// The page as the server describes it.
 pub(super) fn page(server: &ServerIdentity, connz: &Connz<'_>) -> Content {
@@ -24,8 +28,8 @@ pub(super) fn page(server: &ServerIdentity, connz: &Connz<'_>) -> Content {
 }
 
 /// Only the ids of connections.
-pub(super) fn ids(_: &ServerIdentity, connz: &Connz<'_>) -> Content {
-    Content::ConnectionIds(connz.connections.iter().filter_map(|row| row.cid).collect())
+pub(super) fn ids(page: Row<'_, ConnectionPage>) -> Content {
+    Content::ConnectionIds(page.below().filter_map(|row| row.get(open::ID).ok()).collect())
 }
 
 /// A row, if it announces a service, subscribes to all of them, or carries a JWT.
@@ -43,10 +47,9 @@ fn connection(row: &Connection<'_>) -> Option<ConnectionRecord> {
     if announces.is_empty() && !all_services && credential.is_none() {
         return None;
     }
-    announces.sort();
+    // Each service is there once for each verb.
+    announces.sort_unstable();
     announces.dedup();
-    // Each service was there once for each verb.
-    announces.shrink_to_fit();
     Some(ConnectionRecord {
         cid: row.cid.unwrap_or(0),
         // Servers before 2.9 name no kind; their rows are clients.
@@ -63,7 +66,10 @@ fn connection(row: &Connection<'_>) -> Option<ConnectionRecord> {
         start: time(row.start.as_deref()),
         stop: time(row.stop.as_deref()),
         reason: owned(row.reason.as_ref()),
-        announces,
+        announces: announces
+            .iter()
+            .map(|(name, id)| (SmolStr::new(name), SmolStr::new(id)))
+            .collect(),
         credential,
     })
 }
@@ -95,31 +101,24 @@ fn expiry(seconds: Option<i64>) -> Expiry {
     seconds.and_then(|s| Timestamp::from_second(s).ok()).map_or(Expiry::Never, Expiry::At)
 }
 
-enum ServiceSubject {
+enum ServiceSubject<'a> {
     /// Name and id of an instance.
-    Instance(SmolStr, SmolStr),
+    Instance(&'a str, &'a str),
     /// A wildcard that covers `$SRV.PING.<name>`.
     Wildcard,
 }
 
 /// Reads a subject of the service protocol, `$SRV.<verb>.<name>[.<id>]`. Neither names nor ids hold
 /// a dot.
-fn service_subject(subject: &str) -> Option<ServiceSubject> {
-    let tokens: Vec<&str> = subject.split('.').collect();
-    if tokens.iter().any(|token| *token == "*" || *token == ">") {
-        let covers = tokens
-            .iter()
-            .zip(["$SRV", "PING"])
-            .all(|(token, wanted)| *token == wanted || *token == "*" || *token == ">");
+fn service_subject(subject: &str) -> Option<ServiceSubject<'_>> {
+    let is_wildcard = |token: &str| token == "*" || token == ">";
+    if memchr2(b'*', b'>', subject.as_bytes()).is_some() && subject.split('.').any(is_wildcard) {
+        let mut tokens = subject.split('.').zip(["$SRV", "PING"]);
+        let covers = tokens.all(|(token, wanted)| token == wanted || is_wildcard(token));
         return covers.then_some(ServiceSubject::Wildcard);
     }
-    match tokens.as_slice() {
-        ["$SRV", "PING" | "INFO" | "STATS", name] => {
-            Some(ServiceSubject::Instance((*name).into(), SmolStr::default()))
-        }
-        ["$SRV", "PING" | "INFO" | "STATS", name, id] => {
-            Some(ServiceSubject::Instance((*name).into(), (*id).into()))
-        }
-        _ => None,
-    }
+    let verbs = ["$SRV.PING.", "$SRV.INFO.", "$SRV.STATS."];
+    let rest = verbs.iter().find_map(|verb| subject.strip_prefix(verb))?;
+    let (name, id) = rest.split_once('.').unwrap_or((rest, ""));
+    (!id.contains('.')).then_some(ServiceSubject::Instance(name, id))
 }

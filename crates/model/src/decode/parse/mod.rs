@@ -10,14 +10,15 @@ mod services;
 mod streams;
 mod text;
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, LazyLock};
 
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Body, Limits, Reply};
 
 use super::outline::Outlines;
-use crate::rows::{self, Layout, Quota};
+use crate::rows::tables::connection::open;
+use crate::rows::{self, Layout, Quota, Row, TableKind};
 
 pub(super) use events::event;
 pub(super) use reply::{Content, ParsedReply, ServerReply};
@@ -59,6 +60,9 @@ impl Parser<'_> {
                 instance.map(|(id, reply)| ParsedReply::Instance(id, reply))
             }
             Endpoint::JSZ => self.parse_streams(line, body).map(server),
+            Endpoint::CONNZ if line.without_subscriptions() => {
+                self.parse_ids(line, body).map(server)
+            }
             Endpoint::VARZ | Endpoint::STATSZ if port_url(line).is_none() => {
                 self.parse_repeated(line, body).map(server)
             }
@@ -101,6 +105,23 @@ impl Parser<'_> {
             Some(reply) => reply.map(|reply| self.with_rows(reply, line, body)),
             None => servers::parse_rows(line, body, self.layout, &self.quota()),
         }
+    }
+
+    /// A list without subscriptions tells only which connections an account has, and its rows have that.
+    fn parse_ids(&self, line: &Reply<'_>, body: &Body<'_>) -> Result<ServerReply, String> {
+        static OF_IDS: LazyLock<Arc<Layout>> =
+            LazyLock::new(|| Arc::new(Layout::new([open::ID.declared()])));
+        let has_ids = self.layout.reads(TableKind::Connections);
+        let layout = if has_ids { self.layout } else { &OF_IDS };
+        let reply = servers::parse_rows(line, body, layout, &self.quota())?;
+        let page = reply.rows.as_ref().and_then(|(table, rows)| Row::whole(*table, rows));
+        let reply =
+            ServerReply { content: page.map(connections::ids).unwrap_or_default(), ..reply };
+        Ok(if has_ids {
+            reply
+        } else {
+            self.with_rows(ServerReply { rows: None, ..reply }, line, body)
+        })
     }
 
     /// Adds the rows that checks read. This parses the reply a second time, because the census accepts

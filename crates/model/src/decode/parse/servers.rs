@@ -2,11 +2,11 @@
 
 use std::sync::{Arc, LazyLock, OnceLock};
 
-use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Body, Reply};
 use nats_hindsight_snapshot::wire::{
     self, Accountz, BareReply, Envelope, Leafz, Routez, Statsz, Varz,
 };
+use nats_hindsight_snapshot::{Endpoint, json};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
@@ -37,10 +37,7 @@ pub(super) fn parse(
         Endpoint::ROUTEZ => read(body, bare, routez),
         Endpoint::ACCOUNTZ => read(body, bare, accountz),
         Endpoint::LEAFZ => read(body, bare, leafz),
-        Endpoint::CONNZ | Endpoint::CONNZ_CLOSED if line.without_subscriptions() => {
-            read(body, bare, connections::ids)
-        }
-        Endpoint::CONNZ | Endpoint::CONNZ_CLOSED => read(body, bare, connections::page),
+        Endpoint::CONNZ | Endpoint::CONNZ_CLOSED => parse_connz(body, bare),
         _ => return None,
     })
 }
@@ -111,6 +108,23 @@ fn parse_varz(
     Ok(reply)
 }
 
+/// Lists of connections are long, and most of them is skipped.
+fn parse_connz(body: &Body<'_>, bare: bool) -> Result<ServerReply, String> {
+    match (!bare).then(|| json::parse_sound(body.bytes())).flatten() {
+        Some(envelope) => open(envelope, connections::page),
+        None => read(body, bare, connections::page),
+    }
+}
+
+/// The reply in an envelope that could be read whole.
+fn open<T>(
+    envelope: Envelope<'_, T>,
+    make: impl FnOnce(&ServerIdentity, &T) -> Content,
+) -> Result<ServerReply, String> {
+    let content = envelope.data.or(envelope.statsz).filter(|_| envelope.error.is_none());
+    Ok(reply(sender(envelope.server.as_ref())?, content.map(Ok), make))
+}
+
 /// Reads the sender of a reply, and its content as `T`.
 fn read<'a, T: Deserialize<'a>>(
     body: &Body<'a>,
@@ -124,8 +138,7 @@ fn read<'a, T: Deserialize<'a>>(
     // Envelope and reply are read in one pass. Only if that fails it takes two, because a reply
     // that cannot be read still proves that its server answered.
     if let Ok(envelope) = body.parse::<Envelope<'a, T>>() {
-        let content = envelope.data.or(envelope.statsz).filter(|_| envelope.error.is_none());
-        return Ok(reply(sender(envelope.server.as_ref())?, content.map(Ok), make));
+        return open(envelope, make);
     }
     let envelope: Envelope<'a, &'a RawValue> = body.parse().map_err(|error| error.to_string())?;
     let content = envelope.data.or(envelope.statsz).filter(|_| envelope.error.is_none());

@@ -22,6 +22,12 @@ const WITH_STREAMS: &str = "streams-in-use";
 /// The recorded stream.
 const STREAM: &str = "ORDERS";
 
+/// What the names of its Raft groups have in common.
+pub(super) const GROUP: &str = "-R3F-";
+
+/// Fields of a stream in which no two are alike, if they are not 0.
+const COUNTS: [&str; 6] = ["messages", "bytes", "last_seq", "consumer_seq", "stream_seq", "active"];
+
 /// A part of a reply that differs between servers, instances or epochs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Slot {
@@ -31,6 +37,8 @@ pub(super) enum Slot {
     Name(usize),
     /// Name of the cluster, in quotes.
     Cluster,
+    /// What the name of a Raft group has of its cluster.
+    Group,
     /// Version of the server or service, in quotes.
     Version,
     /// The server's clock, in quotes.
@@ -105,15 +113,39 @@ fn second_epoch(scenario: &str) -> Result<Lines, Failure> {
     Ok((index.header(), all, captures))
 }
 
-/// JSZ with copies of the recorded stream, each with its consumer and a name of its own.
+/// JSZ with copies of the recorded stream, each with its consumer.
 fn with_streams(text: &str, count: usize) -> Result<String, Failure> {
     let list = List::cut(text, &["data", "account_details"])?;
     let account = list.rows.iter().find(|row| row.contains(&quoted(STREAM)));
     let details = List::cut(account.ok_or("no stream was recorded")?, &["stream_detail"])?;
     let recorded = details.rows.iter().find(|row| row.contains(&quoted(STREAM)));
     let recorded = recorded.ok_or("no stream was recorded")?;
-    let streams = (0..count).map(|at| recorded.replace(STREAM, &format!("{STREAM}-{at:05}")));
+    let streams = (0..count).map(|at| copy(recorded, at));
     Ok(list.with(&[details.with(&streams.collect::<Vec<_>>())]))
+}
+
+/// A copy of a stream with names, subjects, times and counts of its own. Equal values are read faster, and streams
+/// of one name and one Raft group are one stream.
+fn copy(recorded: &str, number: usize) -> String {
+    let mut text = recorded.replace(STREAM, &format!("{STREAM}-{number:05}"));
+    text = text.replace("\"orders.", &format!("\"orders.{number}."));
+    text = text.replace(GROUP, &format!("{GROUP}{number}"));
+    let ends: Vec<usize> = text.match_indices("Z\"").map(|(end, _)| end).collect();
+    for end in ends {
+        if text[end - 4..end].bytes().all(|byte| byte.is_ascii_digit()) {
+            text.replace_range(end - 4..end, &format!("{:04}", number % 10_000));
+        }
+    }
+    for field in COUNTS.map(|field| format!("\"{field}\":")) {
+        let raised = |part: &str| {
+            let rest = part.trim_start_matches(|c: char| c.is_ascii_digit());
+            let count = part[..part.len() - rest.len()].parse().ok().filter(|count| *count > 0);
+            count
+                .map_or_else(|| part.to_owned(), |count: usize| format!("{}{rest}", count + number))
+        };
+        text = text.split(&field).map(raised).collect::<Vec<_>>().join(&field);
+    }
+    text
 }
 
 fn read(
@@ -161,6 +193,7 @@ fn server_templates(
         let body: Value = serde_json::from_str(&reply.text)?;
         let server = &body["server"];
         let mut words = vec![
+            (GROUP.to_owned(), Slot::Group),
             (quoted(server["cluster"].as_str().unwrap_or_default()), Slot::Cluster),
             (quoted(server["ver"].as_str().unwrap_or_default()), Slot::Version),
             (quoted(server["time"].as_str().unwrap_or_default()), Slot::Now),

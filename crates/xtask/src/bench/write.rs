@@ -17,7 +17,7 @@ use nats_hindsight_testkit::Template;
 use serde_json::value::RawValue;
 
 use super::fleet::{Fleet, INSTANCES, MEMBERS, Process, SERVER_VERSIONS, SERVICE_VERSIONS};
-use super::recorded::{Recorded, Slot};
+use super::recorded::{GROUP, Recorded, Slot};
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
@@ -204,6 +204,7 @@ impl Writer<'_> {
                 Slot::Id(at) if at == member => return text.push_str(id),
                 Slot::Id(at) => return text.push_str(&self.fleet.server(peer(at), changed).id),
                 Slot::Name(at) => server_name(peer(at)),
+                Slot::Group => return text.extend([GROUP, &cluster.to_string(), "-"]),
                 Slot::Cluster => cluster_name(cluster),
                 Slot::Version => SERVER_VERSIONS[*generation].to_owned(),
                 Slot::Now => now.to_string(),

@@ -97,7 +97,7 @@ impl Stage {
         table.times(&what, "unzip -p", unzip);
         let bound = |bound| (size.name == LARGE.name).then_some(("<=", bound));
         table.ratio(&what, "times unzip -p", ours.wall / unzip.wall, bound(1.0));
-        table.ratio(&what, "times unzip -p, all checks", all.wall / unzip.wall, bound(1.2));
+        table.ratio(&what, "times unzip -p, all checks", all.wall / unzip.wall, bound(1.0));
         table.ratio(&what, "two threads faster than one", alone.wall / ours.wall, None);
         table.ratio(&what, "MiB of memory", ours.memory as f64 / MIB, bound(150.0));
         if let Some(nats) = &self.against {

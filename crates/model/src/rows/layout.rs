@@ -3,6 +3,7 @@
 use std::sync::{Arc, LazyLock};
 
 use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_snapshot::json::Ways;
 
 use super::cell::Shape;
 use super::column::{Declared, TableKind};
@@ -13,9 +14,6 @@ pub(super) const NEXT: usize = 0;
 
 /// The slot that holds the row which it stands in.
 pub(super) const ABOVE: usize = 1;
-
-/// Groups into which the wanted fields of an object are divided, so that most are alone in theirs.
-const GROUPS: usize = 128;
 
 /// The columns that the selected checks name. It is made once per run.
 #[derive(Debug)]
@@ -52,8 +50,9 @@ pub(super) struct Rows {
 /// A place in a reply, and what is wanted below it.
 #[derive(Debug, Default)]
 pub(super) struct Node {
-    /// By the group of their names.
-    fields: Vec<Vec<(&'static str, Node)>>,
+    pub(super) fields: Vec<(&'static str, Node)>,
+    /// The ways through the objects that stand here, if fields of them are wanted.
+    pub(super) ways: Option<Box<Ways>>,
     /// The column that takes the value.
     pub(super) cell: Option<Wanted>,
     /// The rows that are listed here.
@@ -182,30 +181,20 @@ impl Slots {
 }
 
 impl Node {
-    /// What is wanted of a field, if anything is.
-    #[inline]
-    pub(super) fn field(&self, name: &[u8]) -> Option<&Self> {
-        let mut fields = self.fields.get(group(name))?.iter();
-        fields.find(|(field, _)| field.as_bytes() == name).map(|(_, node)| node)
+    /// The place of a field among the wanted ones.
+    pub(super) fn field(&self, name: &[u8]) -> Option<usize> {
+        self.fields.iter().position(|(field, _)| field.as_bytes() == name)
     }
 
     /// The place that a path leads to.
     fn at(&mut self, path: &'static str) -> &mut Self {
         path.split('.').filter(|name| !name.is_empty()).fold(self, |node, name| {
-            node.fields.resize_with(GROUPS, Vec::new);
-            let fields = &mut node.fields[group(name.as_bytes())];
-            let known = fields.iter().position(|(field, _)| *field == name);
-            let at = known.unwrap_or_else(|| {
-                fields.push((name, Node::default()));
-                fields.len() - 1
+            node.ways.get_or_insert_default();
+            let at = node.field(name.as_bytes()).unwrap_or_else(|| {
+                node.fields.push((name, Node::default()));
+                node.fields.len() - 1
             });
-            &mut fields[at].1
+            &mut node.fields[at].1
         })
     }
-}
-
-#[inline]
-fn group(name: &[u8]) -> usize {
-    let [first, .., last] = *name else { return 0 };
-    (name.len() % GROUPS * 9 + usize::from(first) * 5 + usize::from(last)) % GROUPS
 }

@@ -122,7 +122,8 @@ impl<'a> Reader<'_, 'a> {
     }
 
     /// Reads what is wanted of the next value into a row.
-    #[inline]
+    #[inline(always)]
+    #[expect(clippy::inline_always, reason = "a call takes longer than reading a known value")]
     fn value(&mut self, json: &mut Cursor<'a>, node: &Node, row: u32) -> Option<()> {
         let is_block = matches!(json.peek()?, b'{' | b'[');
         match node.cell {
@@ -136,13 +137,16 @@ impl<'a> Reader<'_, 'a> {
     }
 
     fn block(&mut self, json: &mut Cursor<'a>, node: &Node, row: u32) -> Option<()> {
-        match (json.peek()?, &node.list) {
-            (b'[', Some(rows)) => self.rows(json, rows, row)?,
-            (b'{', Some(rows)) if rows.table.is_map() => self.rows(json, rows, row)?,
-            (b'{', _) => json.object(|json, name| match node.field(name.as_bytes()) {
-                Some(field) => self.value(json, field, row),
-                None => json.skip(),
-            })?,
+        match (json.peek()?, &node.list, &node.ways) {
+            (b'[', Some(rows), _) => self.rows(json, rows, row)?,
+            (b'{', Some(rows), _) if rows.table.is_map() => self.rows(json, rows, row)?,
+            (b'{', _, Some(ways)) => {
+                let number = |name: &str| node.field(name.as_bytes()).unwrap_or(usize::MAX);
+                ways.object(json, &number, |json, field| match node.fields.get(field) {
+                    Some((_, field)) => self.value(json, field, row),
+                    None => json.skip(),
+                })?;
+            }
             _ => json.skip()?,
         }
         let Some(wanted) = node.cell else { return Some(()) };

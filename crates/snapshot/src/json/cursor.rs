@@ -79,16 +79,26 @@ impl<'a> Cursor<'a> {
     /// Passes the next value if it is written like this earlier one, and says whether it did.
     #[inline]
     pub fn pass_same(&mut self, earlier: &str) -> bool {
-        let end = self.at + earlier.len();
-        let bytes = self.json.as_bytes();
         // A number ends only where something else begins.
-        let is_same = matches!(bytes.get(end), Some(b',' | b'}' | b'\n'))
+        let behind = self.json.as_bytes().get(self.at + earlier.len());
+        matches!(behind, Some(b',' | b'}' | b'\n'))
             && !earlier.is_empty()
-            && bytes.get(self.at..end) == Some(earlier.as_bytes());
-        if is_same {
+            && self.pass_written(earlier)
+    }
+
+    /// Passes these bytes if they are next, and says whether it did.
+    #[inline(always)]
+    pub(super) fn pass_written(&mut self, written: &str) -> bool {
+        let end = self.at + written.len();
+        let is_next = self
+            .json
+            .as_bytes()
+            .get(self.at..end)
+            .is_some_and(|next| same(next, written.as_bytes()));
+        if is_next {
             self.at = end;
         }
-        is_same
+        is_next
     }
 
     /// Goes through an object. `field` gets the name of each field, and has to pass its value.
@@ -311,6 +321,22 @@ impl<'a> Cursor<'a> {
     #[inline(always)]
     fn byte(&self) -> Option<u8> {
         self.json.as_bytes().get(self.at).copied()
+    }
+}
+
+/// Compares texts of one length. Most are so short that calling `memcmp` would take longer.
+#[inline(always)]
+fn same(one: &[u8], other: &[u8]) -> bool {
+    #[inline(always)]
+    fn ends<const N: usize>(one: &[u8], other: &[u8]) -> bool {
+        one.first_chunk::<N>() == other.first_chunk() && one.last_chunk::<N>() == other.last_chunk()
+    }
+    match one.len() {
+        8..16 => ends::<8>(one, other),
+        16..=32 => ends::<16>(one, other),
+        4..8 => ends::<4>(one, other),
+        1..=2 => ends::<1>(one, other),
+        _ => one == other,
     }
 }
 

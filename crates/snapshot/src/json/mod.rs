@@ -5,10 +5,12 @@
 
 mod cursor;
 mod structs;
+mod ways;
 
 use serde::Deserialize;
 
 pub use cursor::{Cursor, Single};
+pub use ways::Ways;
 
 /// The bytes as text, if they are UTF-8. Every connection has a `µ` in its round-trip time, and the standard
 /// library is quick only on ASCII.

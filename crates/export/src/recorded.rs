@@ -127,6 +127,7 @@ fn value(column: &Declared, cell: &Cell) -> Value {
         }
         (Type::Float, cell) => cell.to_json().as_f64().map_or(Value::Null, Value::Float),
         (Type::Text, Cell::Text(text)) => Value::Text(text.clone()),
+        (_, Cell::Time(time)) => Value::Time(*time),
         (Type::Time, Cell::Text(text)) => Value::time(text),
         (Type::Duration, Cell::Text(text)) => {
             let nanos = span(text, &[]).and_then(|span| u64::try_from(span.as_nanos()).ok());

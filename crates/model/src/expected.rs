@@ -9,8 +9,11 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_snapshot::lines::{EpochLine, Unparsed};
-use serde::de::{Deserialize, Deserializer, IgnoredAny, SeqAccess, Visitor};
+use nats_hindsight_snapshot::wire;
+use serde::de::{Deserialize, Deserializer, Error as _, IgnoredAny, SeqAccess, Visitor};
 use smol_str::SmolStr;
+
+use crate::time;
 
 /// A header with what it expects.
 pub type Header = EpochLine<Arc<Expected>>;
@@ -42,6 +45,7 @@ pub struct ExpectedServer {
     /// Version.
     pub version: Option<SmolStr>,
     /// Start of the last epoch in which it answered.
+    #[serde(default, deserialize_with = "time")]
     pub last_seen: Option<Timestamp>,
     /// Whether it answered an account and not the system account, so that it is part of another system.
     #[serde(default)]
@@ -58,6 +62,7 @@ pub struct ExpectedService {
     /// Service name.
     pub name: SmolStr,
     /// Start of the last epoch in which an instance answered or was listed.
+    #[serde(default, deserialize_with = "time")]
     pub last_seen: Option<Timestamp>,
     /// Ids of its instances at that time.
     #[serde(default)]
@@ -114,6 +119,11 @@ impl Expected {
         let at = self.servers.binary_search_by(|server| server.id.as_str().cmp(id));
         self.servers.get(at.ok()?)
     }
+}
+
+fn time<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Timestamp>, D::Error> {
+    let Some(text) = wire::text(from)? else { return Ok(None) };
+    time::usual(&text).map_or_else(|| text.parse(), Ok).map(Some).map_err(D::Error::custom)
 }
 
 /// Reads a list that has capacity for many entries, so that it is seldom copied while it grows.

@@ -29,6 +29,7 @@ pub mod services;
 pub mod settings;
 pub mod streams;
 pub mod systems;
+mod time;
 pub mod users;
 pub mod version;
 mod view;

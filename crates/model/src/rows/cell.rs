@@ -29,6 +29,8 @@ pub enum Cell {
     Flag(bool),
     /// Text.
     Text(SmolStr),
+    /// Text in a column of times, if it is written as servers usually do.
+    Time(Timestamp),
     /// Several texts.
     Names(Names),
     /// Texts by name.
@@ -106,6 +108,7 @@ impl Cell {
             Self::Float(number) => (*number).into(),
             Self::Flag(flag) => (*flag).into(),
             Self::Text(text) => text.as_str().into(),
+            Self::Time(time) => time.to_string().into(),
             Self::Names(names) => names.iter().map(SmolStr::as_str).collect(),
             Self::Labels(labels) => {
                 let texts = labels.iter().map(|(name, text)| (name.to_string(), text.as_str()));
@@ -245,6 +248,7 @@ impl Value for Timestamp {
 
     fn read(cell: &Cell) -> Option<Self> {
         match cell {
+            Cell::Time(time) => Some(*time),
             Cell::Text(text) => text.parse().ok(),
             _ => None,
         }

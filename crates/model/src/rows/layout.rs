@@ -5,7 +5,7 @@ use std::sync::{Arc, LazyLock};
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::json::Ways;
 
-use super::cell::Shape;
+use super::cell::Type;
 use super::column::{Declared, TableKind};
 use super::tables;
 
@@ -65,7 +65,7 @@ pub(super) struct Wanted {
     pub(super) slot: usize,
     /// Its place among the wanted columns of all tables of the reply.
     pub(super) number: usize,
-    pub(super) shape: Shape,
+    pub(super) of: Type,
 }
 
 impl Layout {
@@ -127,7 +127,7 @@ impl Layout {
             if column.path.is_empty() {
                 key = Some(slot);
             } else {
-                node.at(column.path).cell = Some(Wanted { slot, number, shape: column.of.shape() });
+                node.at(column.path).cell = Some(Wanted { slot, number, of: column.of });
                 number += 1;
             }
         }
@@ -153,6 +153,7 @@ impl Layout {
     }
 
     /// The slot of the row above that holds the first row of a table; `None` if the table is not read.
+    #[inline]
     pub(super) fn list(&self, table: TableKind) -> Option<usize> {
         self.tables[table as usize].list
     }

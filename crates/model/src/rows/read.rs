@@ -9,11 +9,12 @@ use nats_hindsight_snapshot::wire::{ApiError, ServerIdentity};
 use serde::de::{Error as _, IgnoredAny};
 use smol_str::SmolStr;
 
-use super::cell::{Cell, Shape};
+use super::cell::{Cell, Shape, Type};
 use super::column::TableKind;
 use super::data::RowData;
 use super::layout::{ABOVE, Layout, NEXT, Node, Rows, Wanted};
 use super::texts;
+use crate::time;
 
 /// A stream has up to five replicas, and twice as many while it moves. So a longer list is not a
 /// list of members, and reads as empty.
@@ -24,7 +25,7 @@ const TWICE: &str = "a field stands twice";
 
 /// Bytes of a reply for each slot and for each cell, as they are usual. Lists that grow are copied.
 const PER_SLOT: usize = 16;
-const PER_CELL: usize = 96;
+const PER_CELL: usize = 64;
 
 /// How many rows may still be read. A few kilobytes can unpack to millions of empty rows.
 #[derive(Debug)]
@@ -127,7 +128,7 @@ impl<'a> Reader<'_, 'a> {
     fn value(&mut self, json: &mut Cursor<'a>, node: &Node, row: u32) -> Option<()> {
         let is_block = matches!(json.peek()?, b'{' | b'[');
         match node.cell {
-            Some(wanted) if !is_block || wanted.shape != Shape::Single => {
+            Some(wanted) if !is_block || wanted.of.shape() != Shape::Single => {
                 let (written, cell) = self.last[wanted.number];
                 let cell = if json.pass_same(written) { cell } else { self.cell(json, wanted)? };
                 self.set(row, wanted.slot, cell)
@@ -157,7 +158,7 @@ impl<'a> Reader<'_, 'a> {
     /// Makes a cell of the next value.
     fn cell(&mut self, json: &mut Cursor<'a>, wanted: Wanted) -> Option<u32> {
         let start = json.position();
-        let cell = self.add(match wanted.shape {
+        let cell = self.add(match wanted.of.shape() {
             Shape::Names => texts::names(json)?,
             Shape::Labels => texts::labels(json)?,
             Shape::Single => match json.single()? {
@@ -166,6 +167,9 @@ impl<'a> Reader<'_, 'a> {
                 Single::Unsigned(number) => Cell::Unsigned(number),
                 Single::Signed(number) => Cell::Signed(number),
                 Single::Float(number) => Cell::Float(number),
+                Single::Text(text) if wanted.of == Type::Time => {
+                    time::usual(&text).map_or_else(|| Cell::Text(SmolStr::new(text)), Cell::Time)
+                }
                 Single::Text(text) => Cell::Text(SmolStr::new(text)),
             },
         })?;

@@ -65,7 +65,7 @@ use serde::{Deserialize, Deserializer};
 
 /// Reads text that may be missing or `null`, and borrows it where it holds no escapes: an
 /// `Option<Cow>` alone would always be allocated.
-fn text<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Cow<'de, str>>, D::Error> {
+pub fn text<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Cow<'de, str>>, D::Error> {
     #[derive(Deserialize)]
     #[serde(transparent)]
     struct Text<'a>(#[serde(borrow)] Cow<'a, str>);

@@ -15,6 +15,7 @@ pub(super) fn of(column: &'static Declared, cell: &Cell) -> Option<Value> {
     match (column.of, cell) {
         (Type::Presence, cell) => Some(Value::Bool(*cell == Cell::Block)),
         (of, Cell::Absent) if column.absent == Absent::Zero && of != Type::Time => Some(sample(of)),
+        (_, Cell::Time(time)) => Some(moment(*time)),
         (Type::Time, Cell::Text(text)) => text.parse().ok().map(moment),
         (Type::Duration, Cell::Text(text)) => {
             span(text, &[]).map(|span| Value::Float(span.as_secs_f64() * NANOS))

@@ -1,7 +1,7 @@
 //! Texts and times in replies.
 
 use jiff::Timestamp;
-use memchr::{memchr, memmem, memrchr};
+use memchr::{memchr, memrchr};
 use smol_str::SmolStr;
 
 /// A copy of a text, unless it is missing or empty.
@@ -10,7 +10,7 @@ pub(super) fn owned(text: Option<&impl AsRef<str>>) -> Option<SmolStr> {
 }
 
 pub(super) fn time(text: Option<&str>) -> Option<Timestamp> {
-    text.and_then(|text| text.parse().ok())
+    text.and_then(crate::time::parse)
 }
 
 /// Whether a JSON text holds a string of more than `limit` bytes. Texts that are shorter themselves
@@ -20,15 +20,18 @@ pub(super) fn holds_longer(json: &[u8], limit: u64) -> bool {
     json.len() > limit && !has_close_quotes(json, limit) && holds_longer_string(json, limit)
 }
 
-/// Whether each quote has another one at most `limit` bytes behind it, and none of them is escaped. Then no string is
-/// longer. This looks at many bytes at once.
+/// Whether quotes that are not escaped follow each other within `limit` bytes. Then no string is longer. This looks
+/// at few bytes.
 fn has_close_quotes(json: &[u8], limit: usize) -> bool {
     let mut rest = json;
     while rest.len() > limit {
         let Some(last) = memrchr(b'"', &rest[..=limit]) else { return false };
+        if rest[..last].ends_with(b"\\") {
+            return false;
+        }
         rest = &rest[last + 1..];
     }
-    memmem::find(json, b"\\\"").is_none()
+    true
 }
 
 fn holds_longer_string(json: &[u8], limit: usize) -> bool {

@@ -14,6 +14,7 @@
 //! | [`expected`] | the servers and services that the collector expected |
 //! | [`systems`], [`clocks`] | which epochs are of one system, and in which order |
 
+mod by_id;
 pub mod census;
 pub mod clocks;
 pub mod clusters;
@@ -34,4 +35,5 @@ pub mod users;
 pub mod version;
 mod view;
 
+pub use by_id::ById;
 pub use view::{JoinCache, View};

@@ -8,10 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use jiff::Timestamp;
-use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::Status;
+use nats_hindsight_snapshot::{Endpoint, Endpoints};
 use smol_str::{SmolStr, format_smolstr};
 
+use crate::by_id::ById;
 use crate::connection_lists::{ConnectionList, InstanceConnection, connection_lists};
 use crate::epoch::{ConnectionRecord, Owners, ServedEndpoint, Tables};
 use crate::expected::Expected;
@@ -60,7 +61,7 @@ pub struct Roster {
 #[derive(Clone, Debug, Default)]
 pub struct Service {
     /// Instances by id.
-    pub instances: BTreeMap<SmolStr, Instance>,
+    pub instances: ById<Instance>,
     /// Requests to it by name, in order.
     pub requests: Vec<Request>,
     /// Whether it could not be asked by name, because its name cannot be part of a subject.
@@ -110,6 +111,13 @@ pub struct ClosedConnection {
 }
 
 impl Roster {
+    /// The endpoints that it is made of.
+    pub(crate) const ENDPOINTS: Endpoints = Endpoints::of(Endpoint::VERBS).or(Endpoints::of(&[
+        Endpoint::CONNZ,
+        Endpoint::CONNZ_CLOSED,
+        Endpoint::LEAFZ,
+    ]));
+
     /// Joins what the tables of an epoch say about services.
     pub fn of(tables: &Tables<'_>) -> Self {
         let mut roster =
@@ -154,25 +162,36 @@ impl Roster {
     /// complete.
     fn add_connections(&mut self, owners: Option<&Owners>) {
         let mut connection_lists = std::mem::take(&mut self.connection_lists);
+        let nothing = Instance::default();
         for list in &mut connection_lists {
             for row in list.rows().filter(|_| !list.superseded) {
-                self.add_row(list, row, owners);
+                self.add_row(list, row, owners, &nothing);
             }
             // From here on only the coverage of a list matters. Its rows would take memory until
             // the epoch is judged.
             list.pages = Vec::new();
         }
+        if !connection_lists.is_empty() {
+            self.services.values_mut().for_each(Service::merge_instances);
+        }
         self.connection_lists = connection_lists;
     }
 
-    fn add_row(&mut self, list: &ConnectionList, row: &ConnectionRecord, owners: Option<&Owners>) {
+    /// Adds the instances of a row behind those that are known. `nothing` is an instance of which nothing is.
+    fn add_row(
+        &mut self,
+        list: &ConnectionList,
+        row: &ConnectionRecord,
+        owners: Option<&Owners>,
+        nothing: &Instance,
+    ) {
         let account = list.account_of(row, owners);
         if let (Some(id), Some(name)) = (&account, &row.account_name) {
             self.account_names.entry(id.clone()).or_insert_with(|| name.clone());
         }
-        let names: BTreeSet<&SmolStr> = row.announces.iter().map(|(name, _)| name).collect();
+        let names = row.announces.iter().map(|(name, _)| name);
         let Some(account) = account else {
-            self.unattributed.extend(names.into_iter().cloned());
+            self.unattributed.extend(names.cloned());
             return;
         };
         if row.kind == "Leafnode" {
@@ -194,11 +213,9 @@ impl Roster {
                 } else {
                     id.clone()
                 };
-                let instance = self.service_mut(&account, name).instances.entry(id).or_default();
-                let newer = |known: &InstanceConnection| known.arrival_us > list.arrival_us;
-                if !instance.connection.as_deref().is_some_and(newer) {
-                    instance.connection = Some(Box::new(list.connection(row)));
-                }
+                let connection = Some(Box::new(list.connection(row)));
+                let service = self.services.entry((account.clone(), name.clone())).or_default();
+                service.instances.0.push((id, Instance { connection, ..nothing.clone() }));
             }
         }
     }
@@ -223,7 +240,7 @@ impl Roster {
         }
         let services = self.services.iter_mut().filter(|_| !owners.is_empty());
         for ((account, name), service) in services {
-            service.instances.retain(|id, instance| {
+            service.instances.0.retain(|(id, instance)| {
                 instance.connection.is_some()
                     || owners
                         .get(&(name.clone(), id.clone()))
@@ -286,6 +303,19 @@ fn instances(row: &ConnectionRecord) -> impl Iterator<Item = &(SmolStr, SmolStr)
 }
 
 impl Service {
+    /// Makes one instance of all with the same id: the first one, with the newest connection.
+    fn merge_instances(&mut self) {
+        let arrival =
+            |of: &Instance| of.connection.as_ref().map(|connection| connection.arrival_us);
+        self.instances.0.sort_by(|(one, _), (other, _)| one.cmp(other));
+        self.instances.0.dedup_by(|(id, later), (first_id, first)| {
+            if id == first_id && arrival(later) >= arrival(first) {
+                first.connection = later.connection.take();
+            }
+            id == first_id
+        });
+    }
+
     /// Whether any instance answered.
     pub fn answers(&self) -> bool {
         self.instances.values().any(|instance| instance.answered)

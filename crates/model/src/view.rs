@@ -77,7 +77,7 @@ impl<'a> View<'a> {
 
     /// The services.
     pub fn roster(&self) -> Arc<Roster> {
-        self.shared(|| Roster::of(self))
+        self.joins.join(self.visible().and(Roster::ENDPOINTS), || Roster::of(self))
     }
 
     /// The streams with their replicas; none without JSZ. A check should declare VARZ as well,

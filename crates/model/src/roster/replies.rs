@@ -39,13 +39,18 @@ impl Roster {
                 }
                 (replies[0].1.id.clone(), instance)
             });
-            self.service_mut(account, name).instances = instances.collect();
+            let all = &mut self.service_mut(account, name).instances.0;
+            all.reserve_exact(replies.chunk_by(|(a, _), (b, _)| a == b).count());
+            all.extend(instances);
         }
     }
 }
 
 /// The first bytes of an id as a number. Numbers compare faster than texts, and few ids share them.
 fn first_bytes(id: &str) -> u64 {
+    if let Some(first) = id.as_bytes().first_chunk() {
+        return u64::from_be_bytes(*first);
+    }
     let mut first = [0; 8];
     first.iter_mut().zip(id.bytes()).for_each(|(to, byte)| *to = byte);
     u64::from_be_bytes(first)
@@ -59,7 +64,9 @@ impl Instance {
             self.version = reply.version.clone().or(self.version.take());
             self.version_endpoint = Some(record.endpoint.clone());
         }
-        if let Some(metadata) = reply.metadata.as_ref().filter(|all| !all.is_empty()) {
+        if let Some(metadata) = reply.metadata.as_ref().filter(|all| !all.is_empty())
+            && !Arc::ptr_eq(metadata, &self.metadata)
+        {
             self.metadata = Arc::clone(metadata);
         }
         if record.endpoint == Endpoint::SRV_INFO {

@@ -7,6 +7,7 @@ use jiff::Timestamp;
 use smol_str::SmolStr;
 
 use super::{Absence, Presence, RememberedService, ServiceFacts};
+use crate::by_id::ById;
 use crate::clusters::Clusters;
 use crate::events::{Disconnect, Events, Recorded};
 use crate::expected::ExpectedService;
@@ -20,7 +21,7 @@ pub struct LastGood {
     /// Start of that epoch.
     pub time: Option<Timestamp>,
     /// Its instances, by id.
-    pub instances: BTreeMap<SmolStr, LastInstance>,
+    pub instances: ById<LastInstance>,
     /// Servers that held their connections, by id.
     pub holders: BTreeMap<SmolStr, Holder>,
     /// Whether Client rows listed it.
@@ -83,13 +84,12 @@ impl LastGood {
             });
             (id.clone(), holder)
         };
+        let ids: BTreeSet<&SmolStr> = expected.instances.iter().collect();
         Self {
             time: Some(last_seen),
-            instances: expected
-                .instances
-                .iter()
-                .map(|id| (id.clone(), LastInstance::default()))
-                .collect(),
+            instances: ById(
+                ids.into_iter().map(|id| (id.clone(), LastInstance::default())).collect(),
+            ),
             holders: expected.servers.iter().map(holder).collect(),
             listed: !expected.servers.is_empty(),
             ..Self::default()
@@ -147,8 +147,9 @@ fn holders(
     clusters: &Clusters,
 ) -> BTreeMap<SmolStr, Holder> {
     let connected = service.instances.values().filter_map(|instance| instance.connection.as_ref());
-    let listed =
-        connected.filter_map(|c| Some((c.server.clone(), holder(&c.server, facts, clusters)?)));
+    let mut servers = BTreeSet::new();
+    let servers = connected.map(|connection| &connection.server).filter(|id| servers.insert(*id));
+    let listed = servers.filter_map(|id| Some((id.clone(), holder(id, facts, clusters)?)));
     // An instance that answers but is on no list has most likely not moved: a list is missing.
     let unlisted = service.instances.iter().filter(|(_, now)| now.connection.is_none());
     let unlisted = unlisted.filter(|_| !before.holders.is_empty());
@@ -173,23 +174,22 @@ fn leafs(
 }
 
 /// Updates the instances, and returns whether there are new ones.
-fn update_instances(instances: &mut BTreeMap<SmolStr, LastInstance>, service: &Service) -> bool {
+fn update_instances(instances: &mut ById<LastInstance>, service: &Service) -> bool {
     if instances.keys().eq(service.instances.keys()) {
-        let all = instances.values_mut().zip(service.instances.values());
-        all.for_each(|(last, now)| last.update(now));
+        let all = instances.0.iter_mut().zip(service.instances.values());
+        all.for_each(|((_, last), now)| last.update(now));
         return false;
     }
-    let (mut before, mut has_new) = (std::mem::take(instances), false);
-    // A map that is collected at once takes half the memory of one that grows in order.
+    let (before, mut has_new) = (std::mem::take(instances), false);
     let now = service.instances.iter().map(|(id, now)| {
-        let mut last = before.remove(id).unwrap_or_else(|| {
+        let mut last = before.get(id).cloned().unwrap_or_else(|| {
             has_new = true;
             LastInstance::default()
         });
         last.update(now);
         (id.clone(), last)
     });
-    *instances = now.collect();
+    *instances = ById(now.collect());
     has_new
 }
 
@@ -226,7 +226,7 @@ impl RememberedService {
             return;
         }
         let LastGood { instances, ends, .. } = &mut self.last_good;
-        for (id, last) in instances {
+        for (id, last) in &*instances {
             let (Some(server), Some(cid)) = (&last.server, last.cid) else { continue };
             if let Some(disconnect) = events.disconnects.get(&(server.clone(), cid)) {
                 ends.insert(id.clone(), Recorded { event: disconnect.clone(), epoch });

@@ -114,7 +114,7 @@ fn versions(facets: &Facets<'_>, side: Facet, facts: &ServiceFacts) -> Vec<Value
         .iter()
         .map(|(value, ids)| {
             let instances = ids.iter().filter_map(|id| {
-                let instance = facets.service.instances.get(*id)?;
+                let instance = facets.service.instances.get(id)?;
                 Some(row(id, instance, facts))
             });
             let instances = instances.take(MAX_LISTED).collect();
@@ -154,7 +154,7 @@ fn contract(facets: &Facets<'_>, side: Facet) -> Vec<Value> {
         .values(side)
         .iter()
         .filter_map(|(value, ids)| {
-            let instances = ids.iter().filter_map(|id| facets.service.instances.get(*id));
+            let instances = ids.iter().filter_map(|id| facets.service.instances.get(id));
             let contracts: Vec<_> =
                 instances.filter_map(|instance| instance.announces.as_ref()).collect();
             (!contracts.is_empty()).then(|| {
@@ -187,7 +187,7 @@ fn error_rates(facets: &Facets<'_>, side: Facet, history: &History) -> Vec<Value
         .iter()
         .map(|(value, ids)| {
             let since = ids.iter().filter_map(|id| {
-                history.served_since(id, facets.service.instances.get(*id)?.served?)
+                history.served_since(id, facets.service.instances.get(id)?.served?)
             });
             let (requests, errors) = since.fold((0_u64, 0_u64), |sum, (requests, errors)| {
                 (sum.0.saturating_add(requests), sum.1.saturating_add(errors))

@@ -279,7 +279,7 @@ fn sides<'a>(
     let mut by_stats = false;
     let mut all = BTreeMap::new();
     for (variant, ids) in facets.values(side) {
-        let instances = ids.iter().filter_map(|id| facets.service.instances.get(*id));
+        let instances = ids.iter().filter_map(|id| facets.service.instances.get(id));
         let ages = instances.map(|instance| {
             let age = age(instance, context);
             by_stats |= age.is_some_and(|(_, own_word)| own_word);

@@ -27,7 +27,7 @@ pub(super) fn draft(
     let kinds: BTreeSet<Kind> = differences.iter().map(|difference| difference.kind).collect();
     let kinds: Vec<&str> = kinds.into_iter().map(Kind::name).collect();
     let odd: BTreeSet<&str> = differences.iter().flat_map(Difference::odd).collect();
-    let rows = odd.iter().filter_map(|id| Some(row(id, service.instances.get(*id)?, facts)));
+    let rows = odd.iter().filter_map(|id| Some(row(id, service.instances.get(id)?, facts)));
     let details = json!({
         "kinds": kinds,
         "stage": stage,

@@ -153,7 +153,7 @@ fn stage(
     for difference in differences {
         match difference.lacking() {
             Some(lacking) if !lasts => {
-                ages.extend(lacking.iter().map(|id| age(service.instances.get(*id)?, context)));
+                ages.extend(lacking.iter().map(|id| age(service.instances.get(id)?, context)));
             }
             _ => return "settled",
         }

@@ -1,0 +1,61 @@
+//! Instances in the order of their ids.
+
+use smol_str::SmolStr;
+
+/// Values by id, in a sorted list. Each epoch makes them anew for thousands of instances, and checks mostly go
+/// through all of them. A tree is slower at both.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ById<T>(pub(crate) Vec<(SmolStr, T)>);
+
+/// Ids with their values.
+type Iter<'a, T> = std::iter::Map<
+    std::slice::Iter<'a, (SmolStr, T)>,
+    fn(&'a (SmolStr, T)) -> (&'a SmolStr, &'a T),
+>;
+
+impl<T> ById<T> {
+    /// The value of an id.
+    pub fn get(&self, id: &str) -> Option<&T> {
+        let at = self.0.binary_search_by(|(other, _)| other.as_str().cmp(id)).ok()?;
+        Some(&self.0[at].1)
+    }
+
+    /// Whether an id has a value.
+    pub fn contains_key(&self, id: &str) -> bool {
+        self.get(id).is_some()
+    }
+
+    /// All ids with their values.
+    pub fn iter(&self) -> Iter<'_, T> {
+        self.0.iter().map(|(id, value)| (id, value))
+    }
+
+    /// All ids.
+    pub fn keys(&self) -> impl Iterator<Item = &SmolStr> + Clone {
+        self.0.iter().map(|(id, _)| id)
+    }
+
+    /// All values.
+    pub fn values(&self) -> impl Iterator<Item = &T> + Clone {
+        self.0.iter().map(|(_, value)| value)
+    }
+
+    /// How many there are.
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Whether there are none.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+}
+
+impl<'a, T> IntoIterator for &'a ById<T> {
+    type Item = (&'a SmolStr, &'a T);
+    type IntoIter = Iter<'a, T>;
+
+    fn into_iter(self) -> Iter<'a, T> {
+        self.iter()
+    }
+}

@@ -8,6 +8,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
+use nats_hindsight_snapshot::format::Body;
 use nats_hindsight_snapshot::wire::{Envelope, Field, Fields};
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -193,15 +194,10 @@ impl Settings {
     /// Reads the settings from a reply to VARZ, with an envelope or `bare`. There are none if the
     /// reply cannot be read.
     pub(crate) fn from_reply(body: &[u8], bare: bool) -> Self {
-        let fields = |text: &[u8]| {
-            serde_json::from_slice::<Fields<'_>>(text).map(|varz| Self::from_varz(&varz))
-        };
-        if bare {
-            return fields(body).unwrap_or_default();
-        }
-        let envelope = serde_json::from_slice::<Envelope<'_>>(body).ok();
-        let data = envelope.and_then(|envelope| envelope.data);
-        data.and_then(|raw| fields(raw.get().as_bytes()).ok()).unwrap_or_default()
+        let body = Body::new(body);
+        let enveloped = || body.parse::<Envelope<'_, Fields<'_>>>().ok()?.data;
+        let varz = if bare { body.parse().ok() } else { enveloped() };
+        varz.map(|varz| Self::from_varz(&varz)).unwrap_or_default()
     }
 
     /// Reads the settings from the fields of VARZ.

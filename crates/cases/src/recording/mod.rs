@@ -132,9 +132,7 @@ impl Recording {
                 end: None,
             };
             let mut reader = index.reader(&|_| true, &bodies);
-            while let Some(lines) = reader.next_lines() {
-                lines.for_each(|line| epoch.take(line));
-            }
+            while reader.next_lines(&mut |line| epoch.take(line)) {}
             let problems = reader.problems();
             assert!(problems.is_empty(), "{problems:?}");
             epoch

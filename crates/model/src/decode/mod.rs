@@ -70,13 +70,10 @@ fn read(
     let decoder = ReplyDecoder::new(index.limits(), cache);
     let decode = |lines: &[&Reply<'_>]| decoder.decode(lines);
     let mut reader = index.reader(wanted, &decode).with_threads(cache.threads());
-    while let Some(lines) = reader.next_lines() {
-        for line in lines {
-            match line {
-                ReadLine::Reply(line, parsed) => store.add_reply(&line, parsed),
-                ReadLine::Other(line) => store.add_line(line),
-            }
-        }
+    while reader.next_lines(&mut |line| match line {
+        ReadLine::Reply(line, parsed) => store.add_reply(line, parsed),
+        ReadLine::Other(line) => store.add_line(line),
+    }) {
         if store.is_over_limit() {
             decoder.stop();
         }

@@ -118,9 +118,7 @@ impl EpochIndex {
     ///
     /// ```text
     /// let mut reader = epoch.reader(&wanted, &decode);
-    /// while let Some(lines) = reader.next_lines() {
-    ///     for line in lines { … }
-    /// }
+    /// while reader.next_lines(&mut |line| …) {}
     /// let problems = reader.problems();
     /// ```
     pub fn reader<'a, T: Send>(
@@ -139,14 +137,11 @@ impl EpochIndex {
         each: &mut dyn FnMut(Line<'_>),
     ) -> Vec<Problem> {
         let mut reader = self.reader(wanted, &|replies| vec![(); replies.len()]);
-        while let Some(lines) = reader.next_lines() {
-            for line in lines {
-                each(match line {
-                    ReadLine::Reply(reply, ()) => Line::Reply(reply),
-                    ReadLine::Other(line) => line,
-                });
-            }
-        }
+        let mut take = |line: ReadLine<'_, ()>| match line {
+            ReadLine::Reply(reply, ()) => each(Line::Reply(reply.clone())),
+            ReadLine::Other(line) => each(line),
+        };
+        while reader.next_lines(&mut take) {}
         reader.problems()
     }
 }

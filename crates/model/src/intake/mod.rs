@@ -36,7 +36,7 @@ use nats_hindsight_snapshot::format::Limits;
 pub use error::IntakeError;
 pub use index::EpochIndex;
 pub use input::Input;
-pub use lines::{Decode, Lines, ReadLine};
+pub use lines::{Decode, OnLine, ReadLine};
 pub use origin::EpochReader;
 pub use problem::Problem;
 pub use snapshot::FrameRef;

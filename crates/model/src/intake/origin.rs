@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use nats_hindsight_snapshot::Endpoint;
 
 use super::archive::{ArchiveEpoch, ArchiveReader};
-use super::lines::{Decode, Lines};
+use super::lines::{Decode, OnLine};
 use super::problem::Problem;
 use super::snapshot::{FrameRef, SnapshotEpoch, SnapshotReader};
 
@@ -94,15 +94,13 @@ impl<T: Send> EpochReader<'_, T> {
         self
     }
 
-    /// The next lines, which may be none; `None` after the last. Lines that do not belong where
+    /// Gives the next lines, which may be none, to `each`; `false` after the last. Lines that do not belong where
     /// they are stored are left out. A line of an unknown kind is a sign of a newer collector, not
-    /// a problem, and is returned.
-    pub fn next_lines(&mut self) -> Option<Lines<'_, T>> {
+    /// a problem, and is given.
+    pub fn next_lines(&mut self, each: &mut OnLine<'_, T>) -> bool {
         match &mut self.lines {
-            LineReader::Snapshot(reader) => reader.next_lines(self.decode),
-            LineReader::Archive(reader) => {
-                Some(Box::new(reader.next_lines(self.decode)?.into_iter()))
-            }
+            LineReader::Snapshot(reader) => reader.next_lines(self.decode, each),
+            LineReader::Archive(reader) => reader.next_lines(self.decode, each),
         }
     }
 

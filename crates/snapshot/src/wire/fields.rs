@@ -9,7 +9,12 @@ use serde_json::value::RawValue;
 /// The fields of an object by name, each as it was sent.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(transparent)]
-pub struct Fields<'a>(#[serde(borrow)] BTreeMap<Cow<'a, str>, &'a RawValue>);
+pub struct Fields<'a>(#[serde(borrow)] BTreeMap<Name<'a>, &'a RawValue>);
+
+/// The name of a field, borrowed if it has no escapes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[serde(transparent)]
+struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
 
 /// The value at a path of an object.
 #[derive(Clone, Copy, Debug)]
@@ -26,7 +31,7 @@ impl<'a> Fields<'a> {
     /// A field by its path, such as `cluster.tls_required`. Field names never contain a dot.
     pub fn get(&self, path: &str) -> Field<'a> {
         let (name, rest) = path.split_once('.').unwrap_or((path, ""));
-        match self.0.get(name) {
+        match self.0.get(&Name(name.into())).copied() {
             None => Field::Missing,
             Some(raw) if rest.is_empty() => Field::Sent(raw),
             Some(raw) if raw.get() == "null" => Field::Missing,
@@ -39,7 +44,7 @@ impl<'a> Fields<'a> {
 
     /// Names and fields, sorted by name.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &'a RawValue)> {
-        self.0.iter().map(|(name, raw)| (name.as_ref(), *raw))
+        self.0.iter().map(|(name, raw)| (name.0.as_ref(), *raw))
     }
 }
 

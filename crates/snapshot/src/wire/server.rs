@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
+use super::tolerant::has_parts;
 use super::{ServerIdentity, list, text};
 
 /// The envelope of every reply over `$SYS`, except IDZ. Over HTTP there is none. The reply inside
@@ -71,14 +72,14 @@ pub struct Varz<'a> {
     /// Messages sent since the start, over connections of every kind.
     pub out_msgs: Option<u64>,
     /// JetStream block; empty without JetStream.
-    #[serde(borrow)]
-    pub jetstream: Option<&'a RawValue>,
+    #[serde(deserialize_with = "has_parts")]
+    pub jetstream: bool,
     /// JWTs of the operators, in operator mode.
-    #[serde(borrow)]
-    pub trusted_operators_jwt: Option<&'a RawValue>,
+    #[serde(deserialize_with = "has_parts")]
+    pub trusted_operators_jwt: bool,
     /// The claims of these JWTs.
-    #[serde(borrow)]
-    pub trusted_operators_claim: Option<&'a RawValue>,
+    #[serde(deserialize_with = "has_parts")]
+    pub trusted_operators_claim: bool,
 }
 
 /// STATSZ.

@@ -187,6 +187,28 @@ where
     Ok(AnyValue::deserialize(deserializer)?.0)
 }
 
+/// Whether an object has a field, or a list an entry.
+pub(super) fn has_parts<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
+    struct Filled;
+    impl<'de> Field<'de> for Filled {
+        fn list<A: SeqAccess<'de>>(mut list: A) -> Result<Option<Self>, A::Error> {
+            let mut filled = None;
+            while list.next_element::<IgnoredAny>()?.is_some() {
+                filled = Some(Self);
+            }
+            Ok(filled)
+        }
+        fn object<A: MapAccess<'de>>(mut object: A) -> Result<Option<Self>, A::Error> {
+            let mut filled = None;
+            while object.next_entry::<IgnoredAny, IgnoredAny>()?.is_some() {
+                filled = Some(Self);
+            }
+            Ok(filled)
+        }
+    }
+    Ok(field::<D, Filled>(deserializer)?.is_some())
+}
+
 /// Reads an object as a struct.
 pub(super) fn block<'de, D, T>(deserializer: D) -> Result<Option<T>, D::Error>
 where

@@ -360,10 +360,16 @@ fn jsz_is_the_same_over_http_and_a_leaf_server_has_a_domain() {
 
 #[test]
 fn varz_has_the_same_limits_and_the_meta_group() {
+    #[derive(serde::Deserialize)]
+    struct Whole<'a> {
+        #[serde(borrow)]
+        jetstream: VarzJetStream<'a>,
+    }
     for version in VERSIONS {
         let (_, varz): (_, Varz<'_>) = read(version, "VARZ");
         let (_, jsz): (_, Jsz<'_>) = read(version, "JSZ");
-        let block: VarzJetStream<'_> = serde_json::from_str(varz.jetstream.unwrap().get()).unwrap();
+        assert!(varz.jetstream);
+        let (_, Whole { jetstream: block }) = read(version, "VARZ");
         let (config, stats, meta) = (block.config, block.stats.unwrap(), block.meta.unwrap());
         assert_eq!(config.unwrap().max_storage, Some(256 << 20), "{version}");
         assert_eq!((stats.memory, stats.accounts), (jsz.memory, jsz.accounts), "{version}");

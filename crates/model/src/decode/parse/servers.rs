@@ -37,7 +37,7 @@ pub(super) fn parse(
         Endpoint::ROUTEZ => read(body, bare, routez),
         Endpoint::ACCOUNTZ => read(body, bare, accountz),
         Endpoint::LEAFZ => read(body, bare, leafz),
-        Endpoint::CONNZ | Endpoint::CONNZ_CLOSED => parse_connz(body, bare),
+        Endpoint::CONNZ | Endpoint::CONNZ_CLOSED => read(body, bare, connections::page),
         _ => return None,
     })
 }
@@ -108,23 +108,6 @@ fn parse_varz(
     Ok(reply)
 }
 
-/// Lists of connections are long, and most of them is skipped.
-fn parse_connz(body: &Body<'_>, bare: bool) -> Result<ServerReply, String> {
-    match (!bare).then(|| json::parse_sound(body.bytes())).flatten() {
-        Some(envelope) => open(envelope, connections::page),
-        None => read(body, bare, connections::page),
-    }
-}
-
-/// The reply in an envelope that could be read whole.
-fn open<T>(
-    envelope: Envelope<'_, T>,
-    make: impl FnOnce(&ServerIdentity, &T) -> Content,
-) -> Result<ServerReply, String> {
-    let content = envelope.data.or(envelope.statsz).filter(|_| envelope.error.is_none());
-    Ok(reply(sender(envelope.server.as_ref())?, content.map(Ok), make))
-}
-
 /// Reads the sender of a reply, and its content as `T`.
 fn read<'a, T: Deserialize<'a>>(
     body: &Body<'a>,
@@ -137,8 +120,9 @@ fn read<'a, T: Deserialize<'a>>(
     }
     // Envelope and reply are read in one pass. Only if that fails it takes two, because a reply
     // that cannot be read still proves that its server answered.
-    if let Ok(envelope) = body.parse::<Envelope<'a, T>>() {
-        return open(envelope, make);
+    if let Some(envelope) = json::parse_sound::<Envelope<'a, T>>(body.bytes()) {
+        let content = envelope.data.or(envelope.statsz).filter(|_| envelope.error.is_none());
+        return Ok(reply(sender(envelope.server.as_ref())?, content.map(Ok), make));
     }
     let envelope: Envelope<'a, &'a RawValue> = body.parse().map_err(|error| error.to_string())?;
     let content = envelope.data.or(envelope.statsz).filter(|_| envelope.error.is_none());
@@ -202,11 +186,8 @@ fn varz_record(server: &ServerIdentity, varz: &Varz<'_>) -> VarzRecord {
         out_msgs: varz.out_msgs,
         host: owned(varz.host.as_ref()),
         port: varz.port,
-        jetstream: varz.jetstream.is_some_and(|block| !matches!(block.get(), "{}" | "null")),
-        operator_mode: [varz.trusted_operators_jwt, varz.trusted_operators_claim]
-            .into_iter()
-            .flatten()
-            .any(|list| !matches!(list.get(), "[]" | "null")),
+        jetstream: varz.jetstream,
+        operator_mode: varz.trusted_operators_jwt || varz.trusted_operators_claim,
     }
 }
 

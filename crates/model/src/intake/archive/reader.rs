@@ -1,18 +1,19 @@
 //! Reads the pages of one epoch on several threads, and returns their replies in order.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::vec;
 
 use nats_hindsight_bundle::{CompactEntries, Container, Reader};
 use nats_hindsight_snapshot::Endpoint;
-use nats_hindsight_snapshot::format::{Line, ReadAt, Reply};
+use nats_hindsight_snapshot::format::{Line, ReadAt};
 use nats_hindsight_snapshot::lines::{CaptureLine, Status};
 use rayon::prelude::*;
 
 use super::epoch::ArchiveEpoch;
 use super::page::{Detail, Page, PageBytes, PageError};
 use crate::intake::input::InputSource;
-use crate::intake::lines::{Decode, ReadLine};
+use crate::intake::lines::{Decode, OnLine, ReadLine};
 use crate::intake::problem::Problem;
 
 /// Bytes of unpacked pages that one thread reads in a row: enough that handing out work costs
@@ -21,7 +22,7 @@ const STRETCH: u64 = 256 << 10;
 
 /// Stretches for each thread that are read before their replies are returned. What was decoded of
 /// them is held until then.
-const PER_THREAD: usize = 8;
+const PER_THREAD: usize = 16;
 
 /// The decoded values of a page.
 type ReadPage<T> = Result<(Detail, Vec<T>), PageError>;
@@ -75,27 +76,36 @@ impl<'a> ArchiveReader<'a> {
     pub(in crate::intake) fn next_lines<T: Send>(
         &mut self,
         decode: &Decode<'_, T>,
-    ) -> Option<Vec<ReadLine<'a, T>>> {
+        each: &mut OnLine<'_, T>,
+    ) -> bool {
         if self.done < self.pages.len() {
-            return Some(self.next_replies(decode));
+            self.next_replies(decode, each);
+            return true;
         }
-        let captures = self.captures.by_ref().map(|it| capture(it, &self.lacking));
-        Some(captures.collect()).filter(|lines: &Vec<_>| !lines.is_empty())
+        self.captures.next().map(|next| each(capture(next, &self.lacking))).is_some()
     }
 
-    fn next_replies<T: Send>(&mut self, decode: &Decode<'_, T>) -> Vec<ReadLine<'a, T>> {
+    fn next_replies<T: Send>(&mut self, decode: &Decode<'_, T>, each: &mut OnLine<'_, T>) {
         let (pages, archive) = (&self.pages[self.done..], self.archive.as_ref());
         let stretches = stretches(pages, archive, rayon::current_num_threads() * PER_THREAD);
         let reader =
             || archive.map(|archive| Reader::new(&archive.container, archive.source.as_ref()));
-        let read_stretch = |reader: &mut Option<Reader<'_>>, pages: &&[Page<'a>]| {
-            let decode = |reply: &Reply<'_>| decode(&[reply]);
-            pages.iter().map(|page| page.read(reader.as_mut(), decode)).collect()
+        // Each thread keeps its buffers, and takes the next stretch that is left.
+        let next = AtomicUsize::new(0);
+        let read_stretches = |_| {
+            let (mut reader, mut done) = (reader(), Vec::new());
+            loop {
+                let at = next.fetch_add(1, Ordering::Relaxed);
+                let Some(pages) = stretches.get(at) else { return done };
+                let read = |page: &Page<'_>| page.read(reader.as_mut(), |reply| decode(&[reply]));
+                done.push((at, pages.iter().map(read).collect::<Vec<ReadPage<T>>>()));
+            }
         };
-        let read: Vec<Vec<ReadPage<T>>> =
-            stretches.par_iter().map_init(reader, read_stretch).collect();
-        let mut lines = Vec::new();
-        for (page, read) in pages.iter().zip(read.into_iter().flatten()) {
+        let threads = rayon::current_num_threads().min(stretches.len());
+        let read: Vec<_> = (0..threads).into_par_iter().map(read_stretches).collect();
+        let mut read: Vec<_> = read.into_iter().flatten().collect();
+        read.sort_unstable_by_key(|(at, _)| *at);
+        for (page, read) in pages.iter().zip(read.into_iter().flat_map(|(_, read)| read)) {
             self.done += 1;
             let request = (&page.kind.endpoint, page.target());
             match read {
@@ -103,8 +113,9 @@ impl<'a> ArchiveReader<'a> {
                     if detail == Detail::WithoutSubscriptions {
                         self.lacking.entry(request).or_insert(Status::Partial);
                     }
-                    let reply = |decoded| ReadLine::Reply(page.reply(detail), decoded);
-                    lines.extend(decoded.into_iter().map(reply));
+                    for value in decoded {
+                        each(ReadLine::Reply(&page.reply(detail), value));
+                    }
                 }
                 Err(error) => {
                     // A page with one stream is not the reply to a request to the server.
@@ -115,7 +126,6 @@ impl<'a> ArchiveReader<'a> {
                 }
             }
         }
-        lines
     }
 
     /// Problems of the pages that were read.
@@ -201,7 +211,7 @@ mod tests {
 
     #[test]
     fn replies_come_in_the_order_of_pages_on_any_number_of_threads() {
-        let epoch = epoch(PER_THREAD * 20);
+        let epoch = epoch(PER_THREAD * 10);
         let decode = |replies: &[&Reply<'_>]| -> Vec<String> {
             let text =
                 |reply: &&Reply<'_>| reply.body.unwrap().text().unwrap().trim_end().to_owned();
@@ -209,12 +219,11 @@ mod tests {
         };
         let read_all = || {
             let (mut reader, mut all) = (ArchiveReader::new(&epoch, "", &|_| true), Vec::new());
-            while let Some(lines) = reader.next_lines(&decode) {
-                all.extend(lines.into_iter().filter_map(|line| match line {
-                    ReadLine::Reply(_, text) => Some(text),
-                    ReadLine::Other(_) => None,
-                }));
-            }
+            while reader.next_lines(&decode, &mut |line| {
+                if let ReadLine::Reply(_, text) = line {
+                    all.push(text);
+                }
+            }) {}
             assert_eq!(reader.problems(), []);
             all
         };

@@ -14,7 +14,7 @@ use sha2::{Digest, Sha256};
 use super::dropped::{Dropped, belongs};
 use super::frames::{FrameReader, FrameRef, SnapshotFiles};
 use crate::expected::Expected;
-use crate::intake::lines::{Decode, Lines, ReadLine};
+use crate::intake::lines::{Decode, OnLine, ReadLine};
 use crate::intake::problem::Problem;
 
 /// Lines whose replies are decoded together: the cache looks up many bodies faster than one by one.
@@ -131,14 +131,19 @@ impl<'a> SnapshotReader<'a> {
         self.readers.resize_with(threads.clamp(1, MAX_FRAMES), || FrameReader::new(self.files));
     }
 
-    /// The lines of the next frames, with replies decoded. Each frame has a thread, which decodes its first batch:
-    /// replies that take long fill a frame with few lines.
-    pub(in crate::intake) fn next_lines<'r, T: Send + 'r>(
+    /// Gives the lines of the next frames of one endpoint to `each`. A frame has a thread, which decodes its first
+    /// batch: replies that take long fill a frame with few lines.
+    pub(in crate::intake) fn next_lines<'r, T: Send>(
         &'r mut self,
         decode: &'r Decode<'_, T>,
-    ) -> Option<Lines<'r, T>> {
+        each: &mut OnLine<'_, T>,
+    ) -> bool {
         let (uuid, dropped) = (self.uuid, &mut self.dropped);
-        let frames: Vec<_> = self.readers.iter_mut().zip(self.frames.by_ref()).collect();
+        let ahead = self.frames.as_slice();
+        let count =
+            ahead.iter().take(MAX_FRAMES).take_while(|at| at.endpoint == ahead[0].endpoint).count();
+        let frames: Vec<_> =
+            self.readers.iter_mut().take(count).zip(self.frames.by_ref()).collect();
         let begin = |(reader, at): (&'r mut FrameReader<'a>, &'a FrameRef)| {
             let batches = reader.frame(at, uuid).map(|frame| {
                 let mut lines = frame.lines();
@@ -148,25 +153,27 @@ impl<'a> SnapshotReader<'a> {
             (at, batches)
         };
         let begun: Vec<_> = match frames.len() {
-            0 => return None,
+            0 => return false,
             1 => frames.into_iter().map(begin).collect(),
             _ => frames.into_par_iter().map(begin).collect(),
         };
-        let mut sound = Vec::new();
         for (at, batches) in begun {
-            match batches {
-                Ok(batches) => sound.push(batches.map(move |batch| (at, batch))),
-                Err((kind, why)) => dropped.add_frame(at, kind, &why),
+            let batches = batches.map_err(|(kind, why)| dropped.add_frame(at, kind, &why));
+            for (lines, decoded) in batches.into_iter().flatten() {
+                let mut decoded = decoded.into_iter();
+                for line in lines {
+                    match &line {
+                        _ if !dropped.admits(&line, at, uuid) => {}
+                        Line::Reply(reply) => {
+                            let Some(value) = decoded.next() else { continue };
+                            each(ReadLine::Reply(reply, value));
+                        }
+                        _ => each(ReadLine::Other(line)),
+                    }
+                }
             }
         }
-        Some(Box::new(sound.into_iter().flatten().flat_map(move |(at, (mut lines, decoded))| {
-            lines.retain(|line| dropped.admits(line, at, uuid));
-            let mut decoded = decoded.into_iter();
-            lines.into_iter().filter_map(move |line| match line {
-                Line::Reply(reply) => Some(ReadLine::Reply(reply, decoded.next()?)),
-                other => Some(ReadLine::Other(other)),
-            })
-        })))
+        true
     }
 
     /// Problems of the frames that were read.

@@ -24,6 +24,7 @@ pub mod epoch;
 pub mod events;
 pub mod expected;
 pub mod intake;
+mod parts;
 pub mod roster;
 pub mod rows;
 pub mod services;

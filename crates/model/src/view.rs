@@ -2,7 +2,7 @@
 
 use std::any::{Any, TypeId};
 use std::collections::BTreeMap;
-use std::ops::Deref;
+use std::ops::{Deref, Range};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
@@ -10,18 +10,28 @@ use nats_hindsight_snapshot::{Endpoint, Endpoints};
 use crate::census::Census;
 use crate::clusters::TrackedCensus;
 use crate::epoch::{Epoch, Tables};
+use crate::parts::in_parts;
 use crate::roster::Roster;
 use crate::streams::Streams;
 
 /// Joins of one epoch, computed for one check and reused by every check that declares the same
 /// endpoints.
 #[derive(Default)]
-pub struct JoinCache(Mutex<BTreeMap<(TypeId, Endpoints), Arc<Join>>>);
+pub struct JoinCache {
+    joins: Mutex<BTreeMap<(TypeId, Endpoints), Arc<Join>>>,
+    /// How many threads may make one join.
+    threads: usize,
+}
 
 /// A join of any type. The first thread that asks makes it, and others wait.
 type Join = OnceLock<Arc<dyn Any + Send + Sync>>;
 
 impl JoinCache {
+    /// No join yet. Up to so many threads make a large one.
+    pub fn with_threads(threads: usize) -> Self {
+        Self { threads, ..Self::default() }
+    }
+
     /// The join of a type over the tables of some endpoints, computed on first use.
     fn join<T: Any + Send + Sync>(&self, endpoints: Endpoints, make: impl Fn() -> T) -> Arc<T> {
         let join = self.any((TypeId::of::<T>(), endpoints), &|| Arc::new(make()));
@@ -33,7 +43,7 @@ impl JoinCache {
         key: (TypeId, Endpoints),
         make: &dyn Fn() -> Arc<dyn Any + Send + Sync>,
     ) -> Arc<dyn Any + Send + Sync> {
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = self.joins.lock().unwrap_or_else(PoisonError::into_inner);
         let join = Arc::clone(all.entry(key).or_default());
         // A join may stand on others.
         drop(all);
@@ -83,7 +93,16 @@ impl<'a> View<'a> {
     /// The streams with their replicas; none without JSZ. A check should declare VARZ as well,
     /// which has the names of servers over HTTP, and ROUTEZ, which has the ids of silent servers.
     pub fn streams(&self) -> Arc<Streams> {
-        self.shared(|| Streams::of(self, &self.census()))
+        self.shared(|| Streams::of(self, &self.census(), self.joins.threads))
+    }
+
+    /// The same as `make(0..count)`, for a join in which no item depends on another. The engine may divide it.
+    pub fn in_parts<T: Send>(
+        &self,
+        count: usize,
+        make: &(dyn Fn(Range<usize>) -> Vec<T> + Sync),
+    ) -> Vec<T> {
+        in_parts(count, self.joins.threads, make)
     }
 
     /// A join that a check defines, computed once for all checks that declare the same endpoints.

@@ -67,7 +67,7 @@ pub(super) fn observe(
     let all = checks.iter().fold(Endpoints::default(), |all, check| all.or(check.endpoints()));
     let wanted = |endpoint: &Endpoint| all.contains(endpoint);
     let (epoch, problems) = load(index, &wanted, cache);
-    let joins = JoinCache::default();
+    let joins = JoinCache::with_threads(cache.threads());
     let asked = &epoch.header.asked;
     let context = EpochContext {
         confirm_after_ms: asked.confirm_after_ms,

@@ -3,9 +3,9 @@
 
 use std::borrow::Cow;
 
-use nats_hindsight_snapshot::json::{Cursor, utf8};
+use nats_hindsight_snapshot::json::{Cursor, Ways, utf8};
 
-use super::manifest::{OnEntry, Tag, gather};
+use super::manifest::{OnEntry, Tags};
 use super::texts::TextTable;
 
 /// Reads the members of the manifest's only object as they arrive.
@@ -17,6 +17,8 @@ pub(super) struct ChunkedManifest {
     has_members: bool,
     /// Whether the object has ended.
     ended: bool,
+    /// The ways through tags.
+    ways: Box<Ways>,
 }
 
 impl ChunkedManifest {
@@ -39,8 +41,8 @@ impl ChunkedManifest {
                 self.ended = true;
             } else {
                 // If it is not just cut off, it is still there after the last chunk.
-                let Some((path, tags)) = self.member(&mut json) else { break };
-                each(&path, gather(&tags, texts), texts).ok()?;
+                let Some((path, tags)) = self.member(&mut json, texts) else { break };
+                each(&path, tags, texts).ok()?;
                 self.has_members = true;
             }
             done = json.position();
@@ -52,13 +54,37 @@ impl ChunkedManifest {
     }
 
     /// Reads one member: the name of an entry and its tags.
-    fn member<'a>(&self, json: &mut Cursor<'a>) -> Option<(Cow<'a, str>, Vec<Tag<'a>>)> {
+    fn member<'a>(
+        &self,
+        json: &mut Cursor<'a>,
+        texts: &mut TextTable,
+    ) -> Option<(Cow<'a, str>, Tags)> {
         if self.has_members {
             json.pass(b',')?;
         }
         let path = json.text()?;
         json.pass(b':')?;
-        Some((path, json.parse::<Option<_>>()?.unwrap_or_default()))
+        let mut tags = Tags::default();
+        match json.peek()? {
+            b'n' => json.skip()?,
+            _ => json.list(|json| self.tag(json, &mut tags, texts))?,
+        }
+        Some((path, tags))
+    }
+
+    fn tag(&self, json: &mut Cursor<'_>, tags: &mut Tags, texts: &mut TextTable) -> Option<()> {
+        let number =
+            |name: &str| ["Name", "Value"].iter().take_while(|field| **field != name).count();
+        let mut fields = [None, None];
+        self.ways.object(json, &number, |json, number| match fields.get_mut(number) {
+            Some(field) => field.replace(json.text()?).is_none().then_some(()),
+            None => json.skip(),
+        })?;
+        let [Some(name), value] = &fields else { return None };
+        if let Some(value) = value {
+            tags.add(name, value, texts);
+        }
+        Some(())
     }
 }
 

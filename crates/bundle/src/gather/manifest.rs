@@ -51,7 +51,7 @@ impl<'de> DeserializeSeed<'de> for Manifest<'_> {
 
 /// One tag of an entry.
 #[derive(Deserialize)]
-pub(super) struct Tag<'a> {
+struct Tag<'a> {
     #[serde(borrow, rename = "Name")]
     name: Text<'a>,
     #[serde(borrow, rename = "Value", default)]
@@ -72,34 +72,31 @@ impl<'de> Visitor<'de> for Manifest<'_> {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
         while let Some(Text(path)) = map.next_key::<Text<'de>>()? {
-            let tags = map.next_value::<Option<Vec<Tag<'de>>>>()?.unwrap_or_default();
-            let tags = gather(&tags, self.texts);
+            let mut tags = Tags::default();
+            for tag in map.next_value::<Option<Vec<Tag<'de>>>>()?.unwrap_or_default() {
+                if let Some(Text(value)) = tag.value {
+                    tags.add(&tag.name.0, &value, self.texts);
+                }
+            }
             (self.each)(&path, tags, self.texts).map_err(A::Error::custom)?;
         }
         Ok(())
     }
 }
 
-/// Collects the tags of an entry.
-pub(super) fn gather(tags: &[Tag<'_>], texts: &mut TextTable) -> Tags {
-    let mut gathered = Tags::default();
-    for tag in tags {
-        let Some(Text(value)) = &tag.value else { continue };
-        let field = match &*tag.name.0 {
-            "cluster" => {
-                gathered.cluster = texts.cluster(value);
-                continue;
-            }
-            "artifact_type" => &mut gathered.kind,
-            "server" => &mut gathered.server,
-            "account" => &mut gathered.account,
-            "stream" => &mut gathered.stream,
-            "profile_name" => &mut gathered.profile_name,
-            "special" => &mut gathered.special,
+impl Tags {
+    pub(super) fn add(&mut self, name: &str, value: &str, texts: &mut TextTable) {
+        let field = match name {
+            "cluster" => return self.cluster = texts.cluster(value),
+            "artifact_type" => &mut self.kind,
+            "server" => &mut self.server,
+            "account" => &mut self.account,
+            "stream" => &mut self.stream,
+            "profile_name" => &mut self.profile_name,
+            "special" => &mut self.special,
             // Later releases may add tags.
-            _ => continue,
+            _ => return,
         };
         *field = texts.id(value);
     }
-    gathered
 }

@@ -189,7 +189,7 @@ fn add_entry(
         problems.add(Problem::new("manifest_incomplete", text).of(path));
         return;
     };
-    let entries = distinct(&entries, container);
+    let entries = if entries.len() > 1 { distinct(&entries, container) } else { entries };
     // Profiles of servers with the same name share a path.
     if entries.len() > 1 && **kind != *ArtifactKind::Profile.as_str() {
         let text = "several different entries have this name; all are read";
@@ -254,8 +254,17 @@ pub(super) fn group(
     let ranks = texts.ranks();
     rows.sort_by_cached_key(|row| {
         let [kind, who @ ..] = row.key;
-        let kind = kinds.get(&kind).map(|(rank, _)| *rank);
-        (kind, who.map(|id| ranks.of(id)), row.page, row.entry)
+        let kind = kinds.get(&kind).map_or(0, |(rank, _)| *rank);
+        let [cluster, server, account, stream, profile, folder] = who.map(|id| ranks.of(id));
+        // Two numbers at a time are compared faster.
+        let pair = |high: u32, low: u32| (u64::from(high) << 32) | u64::from(low);
+        (
+            pair(kind, cluster),
+            pair(server, account),
+            pair(stream, profile),
+            pair(folder, row.page),
+            row.entry,
+        )
     });
     let same = |a: &PageRow, b: &PageRow| a.key == b.key;
     // Count them first, so that the list takes no more memory than it needs.
@@ -274,12 +283,14 @@ pub(super) fn group(
 }
 
 /// All kinds, in order.
-fn kinds(rows: &[PageRow], texts: &TextTable) -> BTreeMap<TextId, (usize, ArtifactKind)> {
-    let ids: BTreeSet<TextId> = rows.iter().map(|row| row.key[0]).collect();
+fn kinds(rows: &[PageRow], texts: &TextTable) -> BTreeMap<TextId, (u32, ArtifactKind)> {
+    // Collecting would sort all rows first.
+    let mut ids = BTreeSet::new();
+    ids.extend(rows.iter().map(|row| row.key[0]));
     let kind = |id: TextId| ArtifactKind::named(texts.get(id).map_or("", AsRef::as_ref));
     let mut kinds: Vec<(ArtifactKind, TextId)> = ids.into_iter().map(|id| (kind(id), id)).collect();
     kinds.sort();
-    kinds.into_iter().enumerate().map(|(rank, (kind, id))| (id, (rank, kind))).collect()
+    (0..).zip(kinds).map(|(rank, (kind, id))| (id, (rank, kind))).collect()
 }
 
 fn empty(kind: ArtifactKind, key: &Key, texts: &TextTable, identity_from_path: bool) -> Artifact {

@@ -40,8 +40,8 @@ pub(super) fn root_of_entry(slashed: &str) -> Option<&str> {
 
 /// The number of a page, with any number of digits; 0 if the artifact has no pages.
 pub(super) fn page(slashed: &str) -> u32 {
-    let file = slashed.rsplit('/').next().unwrap_or(slashed);
-    let stem = file.split('.').next().unwrap_or(file);
+    let file = &slashed[slashed.bytes().rposition(|byte| byte == b'/').map_or(0, |at| at + 1)..];
+    let stem = &file[..file.bytes().position(|byte| byte == b'.').unwrap_or(file.len())];
     let digits = !stem.is_empty() && stem.bytes().all(|byte| byte.is_ascii_digit());
     if digits { stem.parse().unwrap_or(u32::MAX) } else { 0 }
 }

@@ -204,6 +204,8 @@ pub(crate) fn run(args: &AnalyzeArgs, color: Color) -> Result<ExitCode, CliError
     if let Some(message) = outcome.message() {
         print_message("error", message);
     }
+    // The process ends, and freeing thousands of findings one by one takes a while.
+    std::mem::forget(report);
     Ok(ExitCode::from(outcome.code()))
 }
 

@@ -14,8 +14,9 @@ use std::sync::Arc;
 use super::cell::Cell;
 use super::layout::Layout;
 
-/// The rows of a reply.
+/// The rows of a reply. Threads read it while others count references to it, so it has a cache line of its own.
 #[derive(Debug)]
+#[repr(align(64))]
 pub(crate) struct RowData {
     pub(super) layout: Arc<Layout>,
     pub(super) slots: Box<[u32]>,

@@ -104,6 +104,7 @@ impl<'a> Place<'a> {
         Some(self)
     }
 
+    #[inline]
     fn cell(self, column: &Declared) -> &'a Cell {
         match (self.within(column.table), self.reply.layout.slot(column)) {
             (Some(row), Some(slot)) => &self.reply.cells[self.reply.slot(row.at, slot) as usize],
@@ -117,6 +118,7 @@ impl<'a> Place<'a> {
         self.linked(self.reply.layout.list(table)?, table)
     }
 
+    #[inline]
     fn linked(self, slot: usize, table: TableKind) -> Option<Self> {
         let at = self.reply.slot(self.at, slot);
         (at != 0).then_some(Self { table, at, ..self })

@@ -9,9 +9,10 @@ use super::accounts::{Accounts, Conflict};
 use super::replicas::{self, StreamReport};
 use super::report::{filled, group};
 use super::servers::Servers;
-use super::{Doubt, StreamKey, Streams};
+use super::{Doubt, Stream, StreamKey, Streams};
 use crate::census::Census;
 use crate::epoch::{JszRecord, Tables};
+use crate::parts::in_parts;
 use crate::rows::tables::stream;
 
 /// Account and name of a stream.
@@ -23,38 +24,60 @@ type Home<'a> = (Option<&'a SmolStr>, Option<&'a SmolStr>);
 /// The reports of the streams that have one name in one account.
 type Namesakes<'a> = BTreeMap<Home<'a>, Vec<StreamReport<'a>>>;
 
-pub(super) fn join(tables: &Tables<'_>, census: &Census) -> Streams {
-    let mut all = Streams { beyond: tables.streams_beyond(), ..Streams::default() };
+pub(super) fn join(tables: &Tables<'_>, census: &Census, threads: usize) -> Streams {
+    let mut doubts = Doubts::default();
     let (servers, accounts) = (Servers::of(tables, census), Accounts::of(tables.jsz()));
     let mut senders = Vec::new();
     for record in tables.jsz().iter().filter(|record| record.streams > 0) {
         match servers.find(record) {
             Ok(sender) => senders.push(sender),
-            Err(ids) => all.doubt(unknown_server(record, ids), record.streams),
+            Err(ids) => doubts.add(unknown_server(record, ids), record.streams),
         }
     }
     let reports = senders
         .iter()
         .flat_map(|sender| sender.record.rows().map(move |row| StreamReport { sender, row }));
-    let mut streams = Vec::new();
-    for (name, reports) in by_name(reports, &accounts, &mut all) {
-        for ((domain, cluster), mut reports) in by_home(name, reports, &mut all) {
-            let (stream, doubts) = replicas::stream(&mut reports, &servers);
-            for doubt in doubts {
-                all.doubt(doubt, 1);
+    let named = by_name(reports, &accounts, &mut doubts);
+    let parts = in_parts(named.len(), threads, &|part| vec![streams(&named[part], &servers)]);
+    for (doubt, reports) in parts.iter().flat_map(|(_, part)| &part.0) {
+        doubts.add(doubt.clone(), *reports);
+    }
+    let left_out = doubts.0.iter().filter(|(doubt, _)| doubt.leaves_out());
+    Streams {
+        streams: parts.into_iter().flat_map(|(streams, _)| streams).collect(),
+        not_joined: left_out.map(|(_, reports)| reports).sum(),
+        doubts: doubts.0,
+        beyond: tables.streams_beyond(),
+    }
+}
+
+/// The streams of some names, and the doubts about them.
+fn streams(
+    named: &[(Name<'_>, Vec<StreamReport<'_>>)],
+    servers: &Servers,
+) -> (Vec<(StreamKey, Stream)>, Doubts) {
+    let (mut streams, mut doubts) = (Vec::with_capacity(named.len()), Doubts::default());
+    for (name, reports) in named {
+        for ((domain, cluster), mut reports) in by_home(*name, reports.clone(), &mut doubts) {
+            let (stream, of_stream) = replicas::stream(&mut reports, servers);
+            for doubt in of_stream {
+                doubts.add(doubt, 1);
             }
             let (account, name) = (name.0.clone(), name.1.clone());
             let (domain, cluster) = (domain.cloned(), cluster.cloned());
             streams.push((StreamKey { account, domain, cluster, name }, stream));
         }
     }
-    Streams { streams: streams.into_iter().collect(), ..all }
+    (streams, doubts)
 }
 
-impl Streams {
-    fn doubt(&mut self, doubt: Doubt, reports: u64) {
-        self.not_joined += if doubt.leaves_out() { reports } else { 0 };
-        *self.doubts.entry(doubt).or_default() += reports;
+/// Doubts, each with the number of reports that it is about.
+#[derive(Default)]
+struct Doubts(BTreeMap<Doubt, u64>);
+
+impl Doubts {
+    fn add(&mut self, doubt: Doubt, reports: u64) {
+        *self.0.entry(doubt).or_default() += reports;
     }
 }
 
@@ -62,13 +85,13 @@ impl Streams {
 fn by_name<'a>(
     reports: impl Iterator<Item = StreamReport<'a>>,
     accounts: &Accounts<'a>,
-    all: &mut Streams,
+    doubts: &mut Doubts,
 ) -> Vec<(Name<'a>, Vec<StreamReport<'a>>)> {
     let mut named: HashMap<Name<'_>, Vec<_>, RandomState> = HashMap::default();
     for report in reports {
         match name(report, accounts) {
             Ok(name) => named.entry(name).or_default().push(report),
-            Err(doubt) => all.doubt(doubt, 1),
+            Err(doubt) => doubts.add(doubt, 1),
         }
     }
     let mut named: Vec<_> = named.into_iter().collect();
@@ -96,7 +119,11 @@ fn home<'a>(report: &StreamReport<'a>) -> Home<'a> {
 
 /// Tells the streams of one name apart. The report of a server whose domain is unknown belongs to the stream of
 /// the same cluster. If there is one in several domains, nothing shows which is right.
-fn by_home<'a>(name: Name<'_>, reports: Vec<StreamReport<'a>>, all: &mut Streams) -> Namesakes<'a> {
+fn by_home<'a>(
+    name: Name<'_>,
+    reports: Vec<StreamReport<'a>>,
+    doubts: &mut Doubts,
+) -> Namesakes<'a> {
     let mut streams = Namesakes::new();
     let mut homes = reports.iter().map(home);
     if let Some(only) = homes.next().filter(|first| homes.all(|other| other == *first)) {
@@ -114,7 +141,7 @@ fn by_home<'a>(name: Name<'_>, reports: Vec<StreamReport<'a>>, all: &mut Streams
             let (account, stream, server) =
                 (name.0.clone(), name.1.clone(), report.server().clone());
             let domains = known.iter().copied().cloned().collect();
-            all.doubt(Doubt::Domains { stream, account, server, domains }, 1);
+            doubts.add(Doubt::Domains { stream, account, server, domains }, 1);
         } else {
             streams.entry((domain.or(known.first().copied()), cluster)).or_default().push(report);
         }

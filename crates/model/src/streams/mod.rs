@@ -106,8 +106,8 @@ pub struct SilentReplica {
 
 impl Streams {
     /// Joins the streams in the tables of an epoch.
-    pub fn of(tables: &Tables<'_>, census: &Census) -> Self {
-        join::join(tables, census)
+    pub fn of(tables: &Tables<'_>, census: &Census, threads: usize) -> Self {
+        join::join(tables, census, threads)
     }
 
     /// How many replicas their servers report.

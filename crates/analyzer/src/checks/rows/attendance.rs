@@ -138,7 +138,7 @@ impl Attendance {
         at: &Judging<'_>,
     ) -> bool {
         let after_ms = at.settings.millis(&SILENT_AFTER);
-        let is_silent = |member: &Member| member.is_silent(false, false, after_ms);
+        let is_silent = |member: &Member| member.is_silent(false, || false, after_ms);
         let is_unlisted = || {
             let cluster = cluster.or_else(|| self.cluster(server));
             let told = cluster.is_some_and(|cluster| self.told.contains(cluster));

@@ -1,5 +1,6 @@
 //! Consumers, by the row of their leader. It is often another server than that of the stream.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use jiff::Timestamp;
@@ -75,21 +76,7 @@ impl Entity for Consumer {
 
     fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {
         let streams: Arc<Entries<Stream>> = view.shared(|| Entries::of(view));
-        let (mut all, mut replicas) = (Vec::with_capacity(streams.len()), Vec::new());
-        for seen in streams.iter() {
-            for ToldRow { row, server, bare } in &seen.context().told {
-                for row in row.row::<Stream>().into_iter().flat_map(|row| row.below::<Self>()) {
-                    let Some(name) = row.text(consumer::NAME) else { continue };
-                    let told = ToldRow { row: row.keep(), server: server.clone(), bare: *bare };
-                    replicas.push((name, told, row));
-                }
-            }
-            replicas.sort_by_key(|(name, _, _)| *name);
-            let consumers = replicas.chunk_by(|one, next| one.0 == next.0);
-            all.extend(consumers.filter_map(|rows| entry(rows, &seen, attendance)));
-            replicas.clear();
-        }
-        all
+        view.in_parts(streams.len(), &|part| entries(&streams, part, attendance))
     }
 
     fn entries_of_silent(view: &View<'_>) -> Vec<Entry<Self>> {
@@ -128,6 +115,29 @@ impl Grouped for Consumer {
     fn configured(seen: &Seen<'_, Self>) -> u64 {
         seen.context().configured
     }
+}
+
+/// The consumers of some streams.
+fn entries(
+    streams: &Entries<Stream>,
+    part: Range<usize>,
+    attendance: &Attendance,
+) -> Vec<Entry<Consumer>> {
+    let (mut all, mut replicas) = (Vec::with_capacity(part.len()), Vec::new());
+    for seen in streams.iter().take(part.end).skip(part.start) {
+        for ToldRow { row, server, bare } in &seen.context().told {
+            for row in row.row::<Stream>().into_iter().flat_map(|row| row.below::<Consumer>()) {
+                let Some(name) = row.text(consumer::NAME) else { continue };
+                let told = ToldRow { row: row.keep(), server: server.clone(), bare: *bare };
+                replicas.push((name, told, row));
+            }
+        }
+        replicas.sort_by_key(|(name, _, _)| *name);
+        let consumers = replicas.chunk_by(|one, next| one.0 == next.0);
+        all.extend(consumers.filter_map(|rows| entry(rows, &seen, attendance)));
+        replicas.clear();
+    }
+    all
 }
 
 fn entry(

@@ -216,9 +216,9 @@ impl<'a, T: Entity> Seen<'a, T> {
 
     /// The row that speaks for the subject.
     pub(in crate::checks) fn row(&self) -> Result<Row<'a, T>, Hidden> {
-        match self.best() {
-            Ok((told, _)) => told.read(),
-            Err(hidden) => Err(hidden.clone()),
+        match &self.entry().row {
+            Ok(told) => told.read(),
+            Err(_) => self.best().map_err(Hidden::clone)?.0.read(),
         }
     }
 

@@ -71,8 +71,7 @@ impl Group {
         let (mut silent, mut facts) = (Vec::new(), Vec::new());
         for row in seen.row()?.below::<P>() {
             let member = Member::of(&row)?;
-            let name = seen.name_of(&member.name);
-            let answered = seen.attendance().answered(&name);
+            let answered = || seen.attendance().answered(&seen.name_of(&member.name));
             listed += 1;
             if !member.is_silent(leads_ms >= after_ms, answered, after_ms) {
                 heard += 1;
@@ -80,7 +79,10 @@ impl Group {
             }
             let columns = [P::CURRENT.declared(), P::OFFLINE.declared(), P::ACTIVE.declared()];
             facts.extend(seen.facts(&row, &columns));
-            silent.push(Silent { name, for_ms: member.silent_ms(leads_ms) });
+            silent.push(Silent {
+                name: seen.name_of(&member.name),
+                for_ms: member.silent_ms(leads_ms),
+            });
         }
         if listed == 0 && T::configured(seen) > 1 {
             return Err(Reason::FieldUnseen.into());

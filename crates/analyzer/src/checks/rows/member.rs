@@ -36,10 +36,15 @@ impl Member {
     /// Whether the leader does not hear it. Servers call a killed member offline only after minutes,
     /// so the time since its last word counts as well. A leader that never heard of a member may be
     /// new itself.
-    pub(super) fn is_silent(&self, leads_long: bool, answered: bool, after_ms: i64) -> bool {
+    pub(super) fn is_silent(
+        &self,
+        leads_long: bool,
+        answered: impl Fn() -> bool,
+        after_ms: i64,
+    ) -> bool {
         let after_ns = u64::try_from(after_ms).unwrap_or(0).saturating_mul(1_000_000);
         let never = self.active_ns == 0 && !self.current;
-        self.offline || self.active_ns > after_ns || (never && (leads_long || !answered))
+        self.offline || self.active_ns > after_ns || (never && (leads_long || !answered()))
     }
 
     /// For how many milliseconds it has been silent at least, if the leader has led for `leads_ms`.
@@ -60,14 +65,14 @@ mod tests {
     #[test]
     fn a_member_is_silent_before_servers_call_it_offline() {
         // Ended cleanly, killed 11 s ago, and killed before this leader began.
-        assert!(member(true, false, 0).is_silent(false, true, 10_000));
-        assert!(member(false, false, 11_000).is_silent(false, true, 10_000));
-        assert!(member(false, false, 0).is_silent(true, true, 10_000));
-        assert!(member(false, false, 0).is_silent(false, false, 10_000));
+        assert!(member(true, false, 0).is_silent(false, || true, 10_000));
+        assert!(member(false, false, 11_000).is_silent(false, || true, 10_000));
+        assert!(member(false, false, 0).is_silent(true, || true, 10_000));
+        assert!(member(false, false, 0).is_silent(false, || false, 10_000));
         // Heard a moment ago, and not yet heard by a new leader.
-        assert!(!member(false, false, 900).is_silent(true, true, 10_000));
-        assert!(!member(false, false, 0).is_silent(false, true, 10_000));
-        assert!(!member(false, true, 0).is_silent(true, true, 10_000));
+        assert!(!member(false, false, 900).is_silent(true, || true, 10_000));
+        assert!(!member(false, false, 0).is_silent(false, || true, 10_000));
+        assert!(!member(false, true, 0).is_silent(true, || true, 10_000));
     }
 
     #[test]

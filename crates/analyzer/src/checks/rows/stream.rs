@@ -149,7 +149,10 @@ impl Entity for Stream {
                 context: Replicas { told, members, configured },
             }
         };
-        streams.streams.iter().map(entry).collect()
+        let all = &streams.streams;
+        view.in_parts(all.len(), &|part| {
+            all.iter().take(part.end).skip(part.start).map(entry).collect()
+        })
     }
 
     fn entries_of_silent(view: &View<'_>) -> Vec<Entry<Self>> {

@@ -55,10 +55,10 @@ pub(super) fn common_detail(findings: &[&Finding], named: &Sentence) -> Option<S
 /// The names of subjects. Where a name may be short or common, the kind stands in front.
 pub(super) fn names(subjects: &[&Subject]) -> Sentence {
     let mut kinds: Vec<Vec<&Subject>> = Vec::new();
-    for subject in subjects {
+    // Two findings may be about the same subject.
+    let mut seen = BTreeSet::new();
+    for subject in subjects.iter().filter(|subject| seen.insert(**subject)) {
         match kinds.iter_mut().find(|known| known[0].kind() == subject.kind()) {
-            // Two findings may be about the same subject.
-            Some(known) if known.contains(subject) => {}
             Some(known) => known.push(subject),
             None => kinds.push(vec![subject]),
         }

@@ -128,7 +128,9 @@ impl<'a, 'r> Run<'a, 'r> {
     }
 
     fn artifacts(&self, kind: ArtifactKind) -> impl Iterator<Item = &'a Artifact> + use<'a> {
-        self.gather.artifacts.iter().filter(move |artifact| artifact.kind == kind)
+        let all = &self.gather.artifacts;
+        let first = all.partition_point(|artifact| artifact.kind < kind);
+        all[first..].iter().take_while(move |artifact| artifact.kind == kind)
     }
 
     /// Finds out which servers answered: for each name, from the first kind of reply with an id.
@@ -160,11 +162,16 @@ impl<'a, 'r> Run<'a, 'r> {
     /// Adds every cluster and name of a server that the manifest has.
     fn add_seats(&mut self) {
         let of_streams = |artifact: &&Artifact| artifact.kind == ArtifactKind::StreamInfo;
-        let others = self.gather.artifacts.iter().filter(|artifact| !of_streams(artifact));
+        let is_alike = |a: &Artifact, b: &Artifact| {
+            (&a.kind, &a.cluster, &a.server) == (&b.kind, &b.cluster, &b.server)
+        };
+        let firsts: Vec<&Artifact> =
+            self.gather.artifacts.chunk_by(is_alike).filter_map(<[_]>::first).collect();
+        let others = firsts.iter().copied().filter(|artifact| !of_streams(artifact));
         self.servers.extend(others.filter_map(seat).map(|seat| (seat, Vec::new())));
         let names: BTreeSet<Arc<str>> =
             self.servers.keys().map(|(_, name)| Arc::clone(name)).collect();
-        for (cluster, name) in self.gather.artifacts.iter().filter(of_streams).filter_map(seat) {
+        for (cluster, name) in firsts.into_iter().filter(of_streams).filter_map(seat) {
             // A stream without a cluster may be on a server that has one.
             if cluster.is_some() || !names.contains(&name) {
                 self.servers.entry((cluster, name)).or_default();

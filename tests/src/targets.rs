@@ -4,6 +4,7 @@
 //! call it with mutations of recordings (`tests/tests/recorded/mutations.rs`), libFuzzer with
 //! inputs that reach new code (`fuzz/`).
 
+mod cursor;
 pub mod seeds;
 mod structs;
 
@@ -23,6 +24,7 @@ use nats_hindsight_snapshot::format::writer::frame_bytes;
 use nats_hindsight_snapshot::format::{Limits, Line, Reply, Scratch, read_frame};
 use nats_hindsight_snapshot::lines::{EpochLine, FrameLine, ReplyLine};
 
+pub use cursor::json;
 pub use structs::wire;
 
 /// Limits so small that a target that ignores them is noticed by its memory.

@@ -13,8 +13,14 @@ use crate::recording::scenarios;
 const LARGEST: usize = 24 << 10;
 
 /// The seeds of every target, by its name.
-pub fn all() -> [(&'static str, Vec<Vec<u8>>); 4] {
-    [("frame", frames()), ("record", records()), ("wire", replies()), ("file", recordings())]
+pub fn all() -> [(&'static str, Vec<Vec<u8>>); 5] {
+    [
+        ("frame", frames()),
+        ("record", records()),
+        ("wire", replies()),
+        ("json", replies()),
+        ("file", recordings()),
+    ]
 }
 
 /// Files: one epoch of every scenario as it is stored, and unpacked.

@@ -113,6 +113,28 @@ fn mutated_replies_break_no_rule() {
 }
 
 #[test]
+fn the_cursor_reads_mutated_replies_as_serde_json_does() {
+    run(&seeds::replies(), 2_000, targets::json);
+}
+
+#[test]
+fn the_cursor_reads_every_byte_in_every_place_as_serde_json_does() {
+    let odd = r#"[{"a":-0,"b\n":[1.5e+3,null]}, {"a":true,
+        "µ":"\ud83d\ude00 long enough"},{},18446744073709551616,-9223372036854775808,false]"#;
+    for at in 0..odd.len() {
+        let (before, after) = odd.as_bytes().split_at(at);
+        targets::json(before);
+        targets::json(&[before, &after[1..]].concat());
+        for byte in 0..=u8::MAX {
+            targets::json(&[before, &[byte], &after[1..]].concat());
+        }
+    }
+    for depth in [32, 33, 34, 127, 128, 100_000] {
+        targets::json(("[".repeat(depth) + &"]".repeat(depth)).as_bytes());
+    }
+}
+
+#[test]
 fn mutated_recordings_break_no_rule() {
     run(&seeds::recordings(), 300, targets::file);
 }

@@ -3,11 +3,13 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::Body;
+use proptest::prelude::*;
+use serde_json::{Value, json};
 use smol_str::SmolStr;
 
 use super::tables::stream::{self, account, consumer};
 use super::tables::{Account, Consumer, JetStream, Peer, Stream, StreamPeer, jetstream};
-use super::{Declared, Layout, Quota, ReadReply, ReplyRows, Row, read};
+use super::{Declared, Layout, Quota, ReadReply, ReplyRows, Row, TableKind, read};
 
 const REPLY: &str = r#"{"now":"x","config":{"domain":"hub"},"account_details":[
     {"stream_detail":[{"name":"A","cluster":{"leader":"a1","replicas":[{"name":"a2","lag":3}]},
@@ -108,7 +110,13 @@ fn other_json_has_no_streams() {
     for json in ["null", "[]", "7", "\"x\"", r#"{"account_details":{}}"#, "{}"] {
         assert!(names(&rows(json, &layout, &Quota::new(9, 9)).unwrap()).is_empty());
     }
-    for json in ["", "{", "{} {}", r#"{"config":{"domain":"a","domain":"b"}}"#] {
+    for json in [
+        "",
+        "{",
+        "{} {}",
+        r#"{"config":{"domain":"a","domain":"b"}}"#,
+        r#"{"meta_cluster":{"replicas":[{}],"replicas":[{}]}}"#,
+    ] {
         assert!(rows(json, &layout, &Quota::new(9, 9)).is_err(), "{json}");
     }
 }
@@ -122,4 +130,45 @@ fn a_value_of_another_type_is_missing_and_an_omitted_zero_is_zero() {
     assert_eq!(now.unwrap_err().column.name, "NOW");
     assert_eq!(row.get(jetstream::DOMAIN).unwrap(), "");
     assert!(row.get(jetstream::CONFIG).is_ok());
+}
+
+/// An object with some of these fields, whose values often repeat or begin alike.
+fn object(names: &'static str) -> impl Strategy<Value = Value> {
+    let single = prop_oneof![
+        prop::sample::select(vec![
+            json!(null),
+            json!(true),
+            json!(1),
+            json!(12),
+            json!(1.5),
+            json!(-1)
+        ]),
+        "[a\",}µ]{0,2}|2026-12-17T12:04:08(\\.[01]{2})?Z".prop_map(Value::from),
+    ];
+    prop::collection::btree_map(names, single, 0..5).prop_map(|fields| json!(fields))
+}
+
+proptest! {
+    /// All cases share one layout, and so the ways that earlier ones left in it.
+    #[test]
+    fn cells_are_what_serde_json_finds_at_their_paths(
+        streams in prop::collection::vec((object("name|created|nam|x[a-z]"), object("bytes|messages|x")), 1..8),
+        is_indented: bool,
+    ) {
+        let streams: Vec<Value> = streams.into_iter().map(|(mut stream, state)| {
+            stream["state"] = state;
+            stream
+        }).collect();
+        let reply = json!({ "account_details": [{ "stream_detail": streams }] });
+        let text = if is_indented { format!("{reply:#}") } else { reply.to_string() };
+        let reply = rows(&text, &Layout::of_joins(), &Quota::new(9, 9)).unwrap();
+        let account = whole(&reply).below::<Account>().next().unwrap();
+        prop_assert_eq!(account.below::<Stream>().count(), streams.len());
+        for (row, wanted) in account.below::<Stream>().zip(&streams) {
+            for column in super::tables::JOINED.iter().filter(|one| one.table == TableKind::Streams) {
+                let wanted = column.path.split('.').fold(wanted, |value, name| &value[name]);
+                prop_assert_eq!(&row.cell(column).to_json(), wanted);
+            }
+        }
+    }
 }

@@ -1,5 +1,7 @@
 //! The usual time between the epochs of a track, and which steps are unusually long.
 
+use nats_hindsight_model::order::Order as _;
+
 /// A step longer than this many usual steps is a gap in the recording.
 const GAP_STEPS: i64 = 3;
 
@@ -13,7 +15,7 @@ pub struct Pace {
 impl Pace {
     /// The median of some steps in milliseconds. If there are two in the middle, the shorter one counts.
     pub fn of(mut steps: Vec<i64>) -> Self {
-        steps.sort_unstable();
+        steps.order();
         let middle = steps.len().saturating_sub(1) / 2;
         Self { usual_ms: steps.get(middle).copied().filter(|_| steps.len() > 2) }
     }

@@ -1,5 +1,6 @@
 //! The list of all checks.
 
+use nats_hindsight_model::order::Order as _;
 use sha2::{Digest, Sha256};
 
 use crate::aliases::{self, Alias};
@@ -12,7 +13,7 @@ pub fn all() -> Vec<&'static Check> {
     let mut all: Vec<&'static Check> =
         checks::FAMILIES.iter().flat_map(|family| family.iter().copied()).collect();
     all.extend(checks::own::all());
-    all.sort_by_key(|check| check.code);
+    all.order_by_key(|check| check.code);
     all
 }
 

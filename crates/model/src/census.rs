@@ -13,6 +13,7 @@ use smol_str::{SmolStr, format_smolstr};
 use crate::clocks::later_by_us;
 use crate::epoch::{PeerRecord, Sighting, Tables};
 use crate::expected::Expected;
+use crate::order::{IntoMap as _, Order as _};
 pub use servers::Servers;
 
 /// Endpoints that servers answer. For the identity of a server, an earlier one is preferred.
@@ -187,7 +188,7 @@ impl Census {
         let mut servers = Servers::default();
         let mut sightings: Vec<(usize, &Sighting)> =
             tables.sightings().map(|sighting| (rank(&sighting.endpoint), sighting)).collect();
-        sightings.sort_by(|(a, one), (b, other)| {
+        sightings.order_by(|(a, one), (b, other)| {
             (a, one.arrival_us, &one.server.id).cmp(&(b, other.arrival_us, &other.server.id))
         });
         for (_, sighting) in sightings {
@@ -197,7 +198,7 @@ impl Census {
             .routez()
             .iter()
             .map(|record| (record.server.clone(), record.peers.clone()))
-            .collect();
+            .into_map();
         let bare = tables.routez().iter().filter(|record| record.bare);
         let bare_routes = bare.map(|record| record.server.clone()).collect();
         servers.sort();
@@ -260,7 +261,11 @@ fn rank(endpoint: &Endpoint) -> usize {
 
 /// The address that peers list for each server.
 fn addresses(routes: &BTreeMap<SmolStr, Vec<PeerRecord>>) -> BTreeMap<SmolStr, SmolStr> {
-    routes.values().flatten().filter_map(|peer| Some((peer.id.clone(), peer.ip.clone()?))).collect()
+    routes
+        .values()
+        .flatten()
+        .filter_map(|peer| Some((peer.id.clone(), peer.ip.clone()?)))
+        .into_map()
 }
 
 /// Routes exist only within a cluster. So a server whose replies do not hold its cluster, as over

@@ -8,6 +8,7 @@ use smol_str::SmolStr;
 
 use crate::clocks::later_by_us;
 use crate::epoch::{ConnectionRecord, ConnzPage, Owners};
+use crate::order::Order as _;
 
 /// The connections that a server listed once, on one page or several.
 #[derive(Clone, Debug, Default)]
@@ -177,7 +178,7 @@ pub fn connection_lists(pages: &[ConnzPage]) -> Vec<ConnectionList> {
     }
     let mut all = Vec::new();
     for pages in scopes.values_mut() {
-        pages.sort_by_key(|page| (page.arrival_us, page.offset));
+        pages.order_by_key(|page| (page.arrival_us, page.offset));
         let mut of_scope: Vec<ConnectionList> = Vec::new();
         let mut open: Vec<&ConnzPage> = Vec::new();
         for page in pages.iter() {

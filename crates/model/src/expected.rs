@@ -13,6 +13,7 @@ use nats_hindsight_snapshot::wire;
 use serde::de::{Deserialize, Deserializer, Error as _, IgnoredAny, SeqAccess, Visitor};
 use smol_str::SmolStr;
 
+use crate::order::Order as _;
 use crate::time;
 
 /// A header with what it expects.
@@ -89,9 +90,9 @@ impl Expected {
         if !services {
             all.services.clear();
         }
-        all.servers.sort_by(|a, b| a.id.cmp(&b.id));
+        all.servers.order_by(|a, b| a.id.cmp(&b.id));
         all.servers.dedup_by(|a, b| a.id == b.id);
-        all.services.sort_by(|a, b| (&a.account, &a.name).cmp(&(&b.account, &b.name)));
+        all.services.order_by(|a, b| (&a.account, &a.name).cmp(&(&b.account, &b.name)));
         Ok(all)
     }
 

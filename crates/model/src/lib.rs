@@ -13,6 +13,7 @@
 //! | [`connection_lists`], [`events`] | lists of connections, and events that servers publish |
 //! | [`expected`] | the servers and services that the collector expected |
 //! | [`systems`], [`clocks`] | which epochs are of one system, and in which order |
+//! | [`order`] | one sort for all who need an order |
 
 mod by_id;
 pub mod census;
@@ -24,6 +25,7 @@ pub mod epoch;
 pub mod events;
 pub mod expected;
 pub mod intake;
+pub mod order;
 mod parts;
 pub mod roster;
 pub mod rows;

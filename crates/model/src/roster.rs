@@ -16,6 +16,7 @@ use crate::by_id::ById;
 use crate::connection_lists::{ConnectionList, InstanceConnection, connection_lists};
 use crate::epoch::{ConnectionRecord, Owners, ServedEndpoint, Tables};
 use crate::expected::Expected;
+use crate::order::Order as _;
 pub use requests::Request;
 
 /// Account id and service name.
@@ -288,7 +289,7 @@ impl Roster {
             }
         }
         for closed in self.closed_connections.values_mut() {
-            closed.sort();
+            closed.order();
             closed.dedup();
         }
     }
@@ -307,7 +308,7 @@ impl Service {
     fn merge_instances(&mut self) {
         let arrival =
             |of: &Instance| of.connection.as_ref().map(|connection| connection.arrival_us);
-        self.instances.0.sort_by(|(one, _), (other, _)| one.cmp(other));
+        self.instances.0.order_by(|(one, _), (other, _)| one.cmp(other));
         self.instances.0.dedup_by(|(id, later), (first_id, first)| {
             if id == first_id && arrival(later) >= arrival(first) {
                 first.connection = later.connection.take();

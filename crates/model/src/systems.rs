@@ -18,6 +18,7 @@ use jiff::Timestamp;
 use smol_str::SmolStr;
 
 use crate::census::Census;
+use crate::order::Order as _;
 use candidate::Candidate;
 
 /// The fields of an epoch that show which system it recorded.
@@ -81,7 +82,7 @@ pub fn processes(census: &Census) -> Vec<Process> {
 pub fn group(identities: &[Identity]) -> (Vec<System>, Vec<(&'static str, String)>) {
     let labels = labels::merge(identities);
     let mut order: Vec<usize> = (0..identities.len()).collect();
-    order.sort_by(|a, b| identities[*a].order().cmp(&identities[*b].order()));
+    order.order_by(|a, b| identities[*a].order().cmp(&identities[*b].order()));
     let mut candidates: BTreeMap<&str, Vec<Candidate>> = BTreeMap::new();
     for index in order {
         let of_label = candidates.entry(labels[index].as_str()).or_default();

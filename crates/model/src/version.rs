@@ -4,6 +4,8 @@ use std::cmp::Ordering;
 
 use serde::Serialize;
 
+use crate::order::Order as _;
+
 /// How far two versions are apart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -71,7 +73,7 @@ pub fn order(a: &str, b: &str) -> Ordering {
 /// ones.
 pub fn gap<'a>(versions: impl IntoIterator<Item = &'a str>) -> Option<Gap> {
     let mut all: Vec<&str> = versions.into_iter().collect();
-    all.sort_by(|a, b| order(a, b));
+    all.order_by(|a, b| order(a, b));
     all.dedup();
     let [first, .., last] = all.as_slice() else { return None };
     let Some(parsed) = all.iter().map(|text| parse(text)).collect::<Option<Vec<_>>>() else {

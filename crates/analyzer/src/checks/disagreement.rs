@@ -22,6 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use nats_hindsight_model::clusters::Cluster;
+use nats_hindsight_model::order::Order as _;
 use smol_str::SmolStr;
 
 use crate::verdict::{EpochContext, Phrase, millis_between};
@@ -249,7 +250,7 @@ pub(super) fn differed_since(
     last_agreed: Option<Timestamp>,
     now: Timestamp,
 ) -> Timestamp {
-    oldest.sort_unstable();
+    oldest.order();
     let second = oldest.get(1).copied();
     second.filter(|at| *at <= now && last_agreed.is_none_or(|agreed| *at >= agreed)).unwrap_or(now)
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use nats_hindsight_model::connection_lists::InstanceConnection;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::services::ServiceFacts;
 use nats_hindsight_snapshot::Endpoint;
 
@@ -21,7 +22,7 @@ pub(super) fn listed(connection: &InstanceConnection, facts: &ServiceFacts) -> F
 pub(super) fn searched(account: &str, facts: &ServiceFacts) -> Vec<Fact> {
     let lists = facts.roster.connection_lists.iter().filter(|list| list.covers(account));
     let totals: BTreeMap<&str, (u64, bool)> =
-        lists.filter_map(|list| Some((list.server.as_str(), (list.total?, list.bare)))).collect();
+        lists.filter_map(|list| Some((list.server.as_str(), (list.total?, list.bare)))).into_map();
     let fact = |(id, (total, bare)): (&str, (u64, bool))| {
         let server = server_name(id, facts);
         Citation::data(Endpoint::CONNZ, &server, bare).fact("connections searched", total, "total")

@@ -4,6 +4,7 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::epoch::Epoch;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::{CaptureLine, Status};
 
@@ -144,7 +145,7 @@ fn accounts(epoch: &Epoch) -> BTreeMap<&str, &str> {
             let id = connection.account.as_deref()?;
             Some((id, connection.account_name.as_deref().unwrap_or(id)))
         })
-        .collect()
+        .into_map()
 }
 
 /// Names of servers by id, from the header, their peers and their own replies.
@@ -158,7 +159,7 @@ fn server_names(epoch: &Epoch) -> BTreeMap<&str, &str> {
             Some((sighting.server.id.as_str(), sighting.server.name.as_deref()?))
         }))
         .filter(|(_, name)| !name.is_empty())
-        .collect()
+        .into_map()
 }
 
 /// How the requests of all epochs went.

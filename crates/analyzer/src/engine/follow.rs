@@ -6,6 +6,7 @@ use std::mem::take;
 use jiff::Timestamp;
 use nats_hindsight_model::decode::DecodeCache;
 use nats_hindsight_model::intake::EpochIndex;
+use nats_hindsight_model::order::Order as _;
 use rayon::ThreadPool;
 
 use super::by_subject::BySubject;
@@ -214,7 +215,7 @@ impl<'a> Follower<'a> {
         for finding in &mut all {
             show_name(&mut finding.subject, &fold.names);
         }
-        all.sort_by(|a, b| order(a).cmp(&order(b)));
+        all.order_by(|a, b| order(a).cmp(&order(b)));
         overview::explain(&mut all);
         all
     }

@@ -7,6 +7,7 @@ use nats_hindsight_model::census::{Census, SERVER_ENDPOINTS};
 use nats_hindsight_model::decode::replies;
 use nats_hindsight_model::epoch::Tables;
 use nats_hindsight_model::intake::{EpochIndex, Intake};
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::systems::{Identity, Process, processes};
 
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
@@ -27,7 +28,7 @@ pub(super) fn epochs(intake: &Intake, pool: &ThreadPool) -> Vec<Identity> {
         pool.install(|| runs.par_iter().map(|run| epochs_of_run(intake, run)).collect());
     let mut all: Vec<(usize, Identity)> =
         runs.into_iter().flatten().zip(identities.into_iter().flatten()).collect();
-    all.sort_by_key(|(at, _)| *at);
+    all.order_by_key(|(at, _)| *at);
     all.into_iter().map(|(_, identity)| identity).collect()
 }
 

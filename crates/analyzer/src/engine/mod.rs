@@ -39,6 +39,7 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use nats_hindsight_model::intake::Intake;
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::systems::{self, System};
 use rayon::ThreadPool;
 
@@ -110,7 +111,7 @@ pub fn verdicts(
 ) -> Result<(Report, Vec<VerdictRow>), EngineError> {
     let options = Options { keep_verdicts: true, ..options };
     let (report, mut verdicts) = report(intake, &options, &|_, _| ControlFlow::Continue(()))?;
-    verdicts.sort();
+    verdicts.order();
     Ok((report, verdicts))
 }
 
@@ -171,7 +172,7 @@ fn report(
     })?;
     problems.append(&mut of_systems);
     problems.extend(stale::problems(options, &reports));
-    problems.sort();
+    problems.order();
     problems.dedup();
     let report = report_of(options, reports, problems, inputs(intake));
     Ok((report, verdicts))
@@ -201,7 +202,7 @@ fn report_of(
 /// then by label.
 fn worst_first(systems: &[SystemReport]) -> Vec<String> {
     let mut all: Vec<&SystemReport> = systems.iter().collect();
-    all.sort_by_key(|system| {
+    all.order_by_key(|system| {
         let headline = &system.headline;
         (Reverse((headline.severity, headline.open)), headline.complete, &system.system)
     });
@@ -218,7 +219,7 @@ fn inputs(intake: &Intake) -> Vec<Input> {
             kind: input.kind.to_owned(),
         })
         .collect();
-    inputs.sort();
+    inputs.order();
     inputs
 }
 

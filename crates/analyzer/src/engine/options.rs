@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use jiff::Timestamp;
+use nats_hindsight_model::order::Order as _;
 
 use crate::check::Check;
 use crate::settings::Settings;
@@ -51,7 +52,7 @@ impl Options {
         if self.settings.inventory.is_empty() {
             checks.retain(|check| !inventory::is_compared_by(check.code));
         }
-        checks.sort_by_key(|check| check.code);
+        checks.order_by_key(|check| check.code);
         checks.into()
     }
 }

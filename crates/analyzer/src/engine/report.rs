@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use nats_hindsight_model::order::Order as _;
 use smol_str::SmolStr;
 
 use super::findings::{Epochs, findings};
@@ -58,7 +59,7 @@ impl Fold<'_> {
                 all.extend(findings.into_iter().filter(|finding| range.touches(finding)));
             }
         }
-        all.sort_by(|a, b| order(a).cmp(&order(b)));
+        all.order_by(|a, b| order(a).cmp(&order(b)));
         all
     }
 
@@ -75,7 +76,7 @@ impl Fold<'_> {
             })
             .filter(|exception| !exception.epochs.is_empty())
             .collect();
-        all.sort();
+        all.order();
         all
     }
 

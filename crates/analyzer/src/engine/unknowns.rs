@@ -4,6 +4,8 @@ use std::cmp::{Ordering, Reverse};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use nats_hindsight_model::order::Order as _;
+
 use super::numbers::{Number, Numbers};
 use super::range::Range;
 use crate::check::Check;
@@ -68,7 +70,7 @@ impl Unknowns {
             return hides.clone();
         }
         let mut sorted = given.to_vec();
-        sorted.sort();
+        sorted.order();
         sorted.dedup();
         let hides = Hides(sorted.into());
         self.last = Some((given.to_vec(), hides.clone()));
@@ -123,7 +125,7 @@ impl Unknowns {
             .map(|((reason, by), hidden)| hidden.into_report(reason, by, checks, numbers))
             .collect();
         // The sort is stable, so causes of equal weight stay in order.
-        all.sort_by_key(|blind| Reverse(blind.judgements));
+        all.order_by_key(|blind| Reverse(blind.judgements));
         all
     }
 }

@@ -9,6 +9,7 @@ mod streams;
 use std::collections::BTreeMap;
 
 use nats_hindsight_model::intake::{Input, Intake, Problem};
+use nats_hindsight_model::order::{IntoMap as _, Order as _};
 use rayon::prelude::*;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -67,7 +68,7 @@ pub fn survey(
         problems.extend(found);
     }
     list_streams(intake, &mut epochs);
-    problems.sort();
+    problems.order();
     problems.dedup();
     let options = Options { checks: checks.to_vec(), ..Options::default() };
     let report = analyze(intake, &options, progress)?;
@@ -94,7 +95,7 @@ fn list_streams(intake: &Intake, epochs: &mut [EpochSurvey]) {
         .iter()
         .filter(has_streams)
         .map(|epoch| (epoch.system.as_str(), epoch.index))
-        .collect();
+        .into_map();
     let last: Vec<usize> = last.into_values().collect();
     for index in last {
         let streams = epochs.get_mut(index).and_then(|survey| survey.streams.as_mut());

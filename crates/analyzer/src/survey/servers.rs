@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::epoch::{Epoch, Sighting};
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_snapshot::lines::Status;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -49,7 +50,7 @@ pub(super) fn servers(epoch: &Epoch) -> (Servers, Servers) {
         .sightings
         .iter()
         .filter_map(|sighting| Some((sighting.url.as_deref()?, sighting.server.id.as_str())))
-        .collect();
+        .into_map();
     let mut silent = Servers::new();
     for capture in &epoch.captures {
         let Some(target) = capture.target.as_deref().filter(|_| !is_service(capture)) else {

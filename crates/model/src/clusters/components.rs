@@ -6,6 +6,7 @@ use smol_str::SmolStr;
 
 use crate::census::Census;
 use crate::epoch::PeerRecord;
+use crate::order::Order as _;
 
 /// Servers of one cluster name that are connected by routes.
 #[derive(Clone, Debug)]
@@ -39,7 +40,7 @@ pub(super) fn find(census: &Census) -> Vec<Component<'_>> {
     for (name, ids) in groups {
         all.extend(connect(census, name, &ids));
     }
-    all.sort_by(|a, b| {
+    all.order_by(|a, b| {
         (a.name, b.ids.len(), a.ids.first()).cmp(&(b.name, a.ids.len(), b.ids.first()))
     });
     all

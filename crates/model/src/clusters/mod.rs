@@ -18,6 +18,7 @@ use jiff::Timestamp;
 use smol_str::SmolStr;
 
 use crate::census::Census;
+use crate::order::IntoMap as _;
 use expected::Followed;
 use remembered::RememberedCluster;
 
@@ -183,9 +184,9 @@ fn moves(census: &Census, clusters: &Clusters) -> Vec<(usize, SmolStr, SmolStr)>
     }
     let all = || clusters.all.iter();
     let by_seat: BTreeMap<&SmolStr, &SmolStr> =
-        all().flat_map(|one| one.seats.values().map(|seat| (seat, &one.key))).collect();
+        all().flat_map(|one| one.seats.values().map(|seat| (seat, &one.key))).into_map();
     let by_id: BTreeMap<&SmolStr, &SmolStr> =
-        all().flat_map(|one| one.answered.iter().map(|id| (id, &one.key))).collect();
+        all().flat_map(|one| one.answered.iter().map(|id| (id, &one.key))).into_map();
     for (index, cluster) in all().enumerate() {
         for (seat, member) in cluster.silent.iter().chain(&cluster.departed) {
             let same_seat = by_seat.get(seat).copied();

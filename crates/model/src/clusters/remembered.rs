@@ -8,6 +8,7 @@ use smol_str::{SmolStr, format_smolstr};
 use super::components::Component;
 use super::{Cluster, membership};
 use crate::census::{Census, Server};
+use crate::order::IntoMap as _;
 
 /// What the tracker remembers of a cluster.
 #[derive(Debug, Clone, Default)]
@@ -177,7 +178,7 @@ impl RememberedCluster {
     /// The last seat of each server id.
     fn seats_by_id(&self) -> BTreeMap<SmolStr, SmolStr> {
         let members = self.members.iter().rev();
-        members.map(|(seat, member)| (member.id.clone(), seat.clone())).collect()
+        members.map(|(seat, member)| (member.id.clone(), seat.clone())).into_map()
     }
 }
 

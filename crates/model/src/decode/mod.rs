@@ -25,6 +25,7 @@ pub use decoder::DecodeCache;
 
 use crate::epoch::Epoch;
 use crate::intake::{EpochIndex, Problem, ReadLine};
+use crate::order::Order as _;
 use decoder::ReplyDecoder;
 use store::Store;
 
@@ -49,7 +50,7 @@ pub fn load(
     epoch.read = index.endpoints().into_iter().filter(|endpoint| always(endpoint)).collect();
     epoch.whole = index.complete && problems.is_empty();
     epoch.digest.clone_from(&index.digest);
-    epoch.malformed.sort();
+    epoch.malformed.order();
     (epoch, problems)
 }
 

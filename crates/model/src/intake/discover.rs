@@ -12,6 +12,7 @@ use super::error::IntakeError;
 use super::input::{Content, InputSource};
 use super::problem::Problem;
 use super::source::{Source, read_whole};
+use crate::order::Order as _;
 
 /// Inputs to read, and problems with those that are not read.
 #[derive(Debug, Default)]
@@ -81,7 +82,7 @@ fn add_folder(top: &Path, limits: &Limits, found: &mut Discovered) -> Result<(),
             return Err(IntakeError::TooManyFiles { limit: limits.max_files });
         }
     }
-    files.sort();
+    files.order();
     for (path, size) in files {
         add_file(&path, size, is_snapshot_name(&path), found);
     }

@@ -10,6 +10,7 @@ use super::origin::Origin;
 use super::problem::Problem;
 use super::snapshot::SnapshotFiles;
 use super::{archive, snapshot};
+use crate::order::Order as _;
 
 /// The epochs by start, place in their run, and UUID; and the problems of everything that belongs
 /// to none of them.
@@ -27,7 +28,7 @@ pub(super) fn assemble(opened: Opened, limits: &Limits) -> (Vec<EpochIndex>, Vec
     let mut archives = archive::without_repeats(archives, &mut problems);
     archive::mark_overlaps(&mut archives);
     epochs.extend(archives.into_iter().map(|epoch| of_archive(epoch, &limits)));
-    epochs.sort_by(|a, b| {
+    epochs.order_by(|a, b| {
         let order = |epoch: &EpochIndex| (epoch.head.start, epoch.head.run.sequence);
         order(a).cmp(&order(b)).then_with(|| a.uuid.cmp(&b.uuid))
     });

@@ -33,6 +33,8 @@ use std::ops::ControlFlow;
 
 use nats_hindsight_snapshot::format::Limits;
 
+use crate::order::Order as _;
+
 pub use error::IntakeError;
 pub use index::EpochIndex;
 pub use input::Input;
@@ -66,8 +68,8 @@ pub fn open(
     let discovered = discover::discover(sources, limits)?;
     let mut opened = open::open_inputs(discovered, limits, progress).ok_or(IntakeError::Stopped)?;
     let mut inputs = std::mem::take(&mut opened.inputs);
-    inputs.sort_by(|a, b| (&a.digest, &a.path).cmp(&(&b.digest, &b.path)));
+    inputs.order_by(|a, b| (&a.digest, &a.path).cmp(&(&b.digest, &b.path)));
     let (epochs, mut problems) = epochs::assemble(opened, limits);
-    problems.sort();
+    problems.order();
     Ok(Intake { inputs, epochs, problems })
 }

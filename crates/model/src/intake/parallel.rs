@@ -4,6 +4,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
+use crate::order::Order as _;
+
 /// Calls `work` for `0..count` on all processors. One thread alone does the `heavy` items, one
 /// after the other: the allocator keeps freed memory per thread, and heavy items take much of it.
 pub(super) fn each<T: Send>(
@@ -36,7 +38,7 @@ pub(super) fn each<T: Send>(
         });
     });
     let mut done = done.into_inner().unwrap_or_else(PoisonError::into_inner);
-    done.sort_by_key(|(index, _)| *index);
+    done.order_by_key(|(index, _)| *index);
     done.into_iter().map(|(_, result)| result).collect()
 }
 

@@ -6,6 +6,7 @@ use smol_str::SmolStr;
 
 use super::Roster;
 use crate::epoch::Tables;
+use crate::order::Order as _;
 
 /// A request to a service by name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -46,7 +47,7 @@ impl Roster {
             }));
         }
         for service in self.services.values_mut() {
-            service.requests.sort_by_key(|request| request.at_us);
+            service.requests.order_by_key(|request| request.at_us);
         }
         self.compare_with_header(tables);
     }

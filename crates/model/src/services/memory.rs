@@ -11,6 +11,7 @@ use crate::by_id::ById;
 use crate::clusters::Clusters;
 use crate::events::{Disconnect, Events, Recorded};
 use crate::expected::ExpectedService;
+use crate::order::IntoMap as _;
 use crate::roster::{Instance, Service, ServiceKey};
 
 /// A service in the last epoch in which it had instances.
@@ -90,7 +91,7 @@ impl LastGood {
             instances: ById(
                 ids.into_iter().map(|id| (id.clone(), LastInstance::default())).collect(),
             ),
-            holders: expected.servers.iter().map(holder).collect(),
+            holders: expected.servers.iter().map(holder).into_map(),
             listed: !expected.servers.is_empty(),
             ..Self::default()
         }
@@ -158,7 +159,7 @@ fn holders(
         let holder = before.holders.get(&server)?.clone();
         Some((server, holder))
     });
-    listed.chain(unmoved).collect()
+    listed.chain(unmoved).into_map()
 }
 
 /// Leaf connections that show instances which no Client row lists. A leaf connection lists every

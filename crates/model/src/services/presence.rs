@@ -10,6 +10,7 @@ use super::{
 };
 use crate::clusters::Clusters;
 use crate::events::Farewells;
+use crate::order::Order as _;
 use crate::roster::{Request, Service, ServiceKey};
 
 type Servers = Vec<(SmolStr, SmolStr)>;
@@ -155,7 +156,7 @@ impl Case<'_> {
             stopped.extend(departed.map(|member| member.name.clone()));
         }
         stopped.sort();
-        unclear.sort();
+        unclear.order();
         if !stopped.is_empty() {
             Presence::NoInstances(NoInstances { servers_unknown: true, ..self.cut_off(stopped) })
         } else if unclear.is_empty() {
@@ -356,7 +357,7 @@ impl Fates<'_> {
             .filter(|(_, fate)| wanted(fate))
             .map(|(holder, _)| (holder.cluster.clone(), holder.name.clone()))
             .collect();
-        all.sort();
+        all.order();
         all
     }
 }

@@ -2,6 +2,7 @@
 
 use smol_str::SmolStr;
 
+use crate::order::Order as _;
 use crate::rows::tables::stream::{self, account};
 use crate::rows::tables::{Account, Peer, Stream, StreamPeer};
 use crate::rows::{Column, Row, Table, Value};
@@ -47,7 +48,7 @@ pub struct ReportedReplica {
 impl ReportedStream {
     pub(super) fn of(row: Row<'_, Stream>) -> Self {
         let mut members: Vec<_> = row.below().filter_map(ReportedReplica::of).collect();
-        members.sort();
+        members.order();
         Self {
             group: group(row).cloned(),
             leader: filled(row, stream::LEADER).cloned(),

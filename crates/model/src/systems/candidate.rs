@@ -7,6 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use smol_str::SmolStr;
 
 use super::{Identity, Process, System};
+use crate::order::Order as _;
 
 /// Clocks of servers and collectors may differ by this much before a start counts as earlier.
 const CLOCK_SLACK: SignedDuration = SignedDuration::from_mins(1);
@@ -65,7 +66,7 @@ fn with_same_server(
     }
     if merged {
         let epochs = &mut candidates[first].epochs;
-        epochs.sort_by(|a, b| identities[*a].order().cmp(&identities[*b].order()));
+        epochs.order_by(|a, b| identities[*a].order().cmp(&identities[*b].order()));
     }
     Some(first)
 }

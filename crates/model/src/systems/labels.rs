@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Identity;
+use crate::order::IntoMap as _;
 
 /// The label of every epoch after merging. A configured label never changes.
 pub(super) fn merge(identities: &[Identity]) -> Vec<String> {
@@ -17,7 +18,7 @@ pub(super) fn merge(identities: &[Identity]) -> Vec<String> {
         }
     }
     let mut merged: BTreeMap<&str, String> =
-        identities.iter().map(|i| (i.label.as_str(), i.label.clone())).collect();
+        identities.iter().map(|i| (i.label.as_str(), i.label.clone())).into_map();
     let configured: BTreeSet<&str> =
         identities.iter().filter(|i| i.label_set).map(|i| i.label.as_str()).collect();
     // Labels spread along shared servers until nothing changes. Every step lowers the rank of a

@@ -71,13 +71,13 @@ pub struct Varz<'a> {
     pub in_msgs: Option<u64>,
     /// Messages sent since the start, over connections of every kind.
     pub out_msgs: Option<u64>,
-    /// JetStream block; empty without JetStream.
+    /// Whether JetStream runs. Without it the block is empty.
     #[serde(deserialize_with = "has_parts")]
     pub jetstream: bool,
-    /// JWTs of the operators, in operator mode.
+    /// Whether it lists JWTs of operators, as in operator mode.
     #[serde(deserialize_with = "has_parts")]
     pub trusted_operators_jwt: bool,
-    /// The claims of these JWTs.
+    /// Whether it lists the claims of these JWTs.
     #[serde(deserialize_with = "has_parts")]
     pub trusted_operators_claim: bool,
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::epoch::ToldReply;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::account::import;
 use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{
@@ -103,7 +104,7 @@ impl Follow for NoSubscriptionInterest {
             });
             (id, idle)
         });
-        Facts { names: account_names(view), accounts: accounts.collect(), hidden }
+        Facts { names: account_names(view), accounts: accounts.into_map(), hidden }
     }
 
     fn judge((): &mut (), facts: &Facts, out: &mut Judging<'_>) {

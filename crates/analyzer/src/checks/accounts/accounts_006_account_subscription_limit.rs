@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
+use nats_hindsight_model::order::{IntoMap as _, Order as _};
 use nats_hindsight_model::rows::tables::account::detail;
 use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{AccountDetail, Connection};
@@ -79,7 +80,7 @@ impl Follow for AccountSubscriptionLimit {
             let limit = reply.and_then(|told| limit(&told.row).map_err(|_| Reason::FieldUnseen));
             (id, limit)
         });
-        let limits: BTreeMap<SmolStr, Result<Option<i64>, Reason>> = limits.collect();
+        let limits: BTreeMap<SmolStr, Result<Option<i64>, Reason>> = limits.into_map();
         let servers = open_connections(view, |clients| {
             let mut busy: BTreeMap<SmolStr, Vec<Busy>> = BTreeMap::new();
             for told in clients {
@@ -89,7 +90,7 @@ impl Follow for AccountSubscriptionLimit {
                 }
             }
             for all in busy.values_mut() {
-                all.sort_by_key(|one| std::cmp::Reverse(one.level.percent()));
+                all.order_by_key(|one| std::cmp::Reverse(one.level.percent()));
                 all.truncate(SHOWN);
             }
             Ok(busy)
@@ -121,7 +122,7 @@ impl Follow for AccountSubscriptionLimit {
             let listed =
                 facts.servers.iter().filter_map(|server| server.told.as_ref().ok()?.get(id));
             let mut busy: Vec<&Busy> = listed.flatten().collect();
-            busy.sort_by_key(|one| std::cmp::Reverse(one.level.percent()));
+            busy.order_by_key(|one| std::cmp::Reverse(one.level.percent()));
             let open = before.entry(id.clone()).or_default();
             let share = out.settings.count(&SHARE);
             let was_open = open.0;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::tables::account::{declared, detail};
 use nats_hindsight_model::rows::tables::server::operator;
 use nats_hindsight_model::rows::tables::{AccountDetail, DeclaredImport, Operator, Server};
@@ -57,7 +58,7 @@ impl RowCheck for AccountExpiring {
             let left_ms = end.at.as_millisecond() - now.as_millisecond();
             soon.extend(urgency(left_ms, at).map(|severity| (left_ms, severity, end, fact)));
         }
-        soon.sort_by(|one, other| one.2.cmp(&other.2));
+        soon.order_by(|one, other| one.2.cmp(&other.2));
         let Some((left_ms, severity, first, _)) = soon.first() else { return Ok(Outcome::Ok) };
         let rows = soon.iter().map(|(.., end, _)| {
             json!({ "what": end.what, "name": end.name, "expires": rfc3339(end.at) })

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_snapshot::Endpoint;
 use serde_json::json;
 use smol_str::SmolStr;
@@ -84,7 +85,7 @@ impl Follow for AccountAddedOrRemoved {
                 cluster: server.cluster.clone().unwrap_or_else(|| server.name.clone()),
                 server: server.name.clone(),
                 bare: list.bare,
-                accounts: list.accounts.iter().cloned().zip(0..).collect(),
+                accounts: list.accounts.iter().cloned().zip(0..).into_map(),
             });
         }
         let listed = |id: &SmolStr| view.accountz().iter().any(|list| list.server == *id);

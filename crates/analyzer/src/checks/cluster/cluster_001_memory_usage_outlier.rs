@@ -1,5 +1,6 @@
 //! `CLUSTER_001`: a server uses much more memory than its neighbours.
 
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 use serde_json::{Value, json};
@@ -81,7 +82,7 @@ impl RowCheck for MemoryUsageOutlier {
 }
 
 fn median(numbers: &mut [u64]) -> u64 {
-    numbers.sort_unstable();
+    numbers.order();
     let (low, high) = (numbers[(numbers.len() - 1) / 2], numbers[numbers.len() / 2]);
     low + (high - low) / 2
 }

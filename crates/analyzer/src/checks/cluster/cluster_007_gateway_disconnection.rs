@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
+use nats_hindsight_model::order::{IntoMap as _, Order as _};
 use nats_hindsight_model::rows::tables::link::{gateways, outbound};
 use nats_hindsight_model::rows::tables::{Gateways, OutboundGateway, Server, server};
 use nats_hindsight_model::rows::{Declared, Names, Row, field};
@@ -66,11 +67,11 @@ impl Follow for GatewayDisconnection {
         let outbound: BTreeMap<&str, (bool, Option<Names>)> = view
             .rows::<Gateways>()
             .map(|(id, bare, row)| (id, (bare, outbound_of(&row))))
-            .collect();
+            .into_map();
         let configured: BTreeMap<&str, Names> = view
             .rows::<Server>()
             .filter_map(|(id, _, row)| Some((id, row.get(server::GATEWAYS).ok()?)))
-            .collect();
+            .into_map();
         let hidden = why_unheard(view, &Endpoint::GATEWAYZ);
         let links = census.servers.iter().map(|(id, server)| {
             let (bare, outbound) = outbound.get(id.as_str()).cloned().unwrap_or_default();
@@ -150,7 +151,7 @@ fn draft(
     let young = out.settings.millis(&YOUNG);
     let passing = without.iter().all(|links| links.age_ms.is_some_and(|age| age < young));
     let mut names: Vec<&SmolStr> = without.iter().map(|links| &links.server).collect();
-    names.sort();
+    names.order();
     let kind = if without.len() == members { "all" } else { "some" };
     let step = Phrase::from("check the network from ").names(&names).text(" to ").subject();
     let claim = Claim::new(Verb::BE, "down", step).detail(Phrase::from("from ").names(&names));

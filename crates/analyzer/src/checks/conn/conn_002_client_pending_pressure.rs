@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{Server as ServerTable, server};
 use nats_hindsight_model::rows::{Declared, Missing};
@@ -65,7 +66,7 @@ impl Follow for ClientPendingPressure {
         let limits: BTreeMap<&str, u64> = view
             .rows::<ServerTable>()
             .filter_map(|(id, _, row)| Some((id, row.get(server::MAX_PENDING).ok()?)))
-            .collect();
+            .into_map();
         let backlogs = open_connections(view, |clients| {
             let waiting: Result<Vec<Waiting>, Missing> = clients
                 .iter()

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
+use nats_hindsight_model::order::{IntoMap as _, Order as _};
 use nats_hindsight_model::rows::tables::connection::{closed, closed_page};
 use nats_hindsight_model::rows::tables::{ClosedConnection, ClosedPage};
 use nats_hindsight_model::rows::{Declared, Missing, Row};
@@ -157,7 +158,7 @@ fn stopped(
     Ok(Stopped {
         now: page.get(closed_page::NOW).map_err(|_| Reason::FieldUnseen)?,
         oldest: stops.into_iter().min().filter(|_| is_full),
-        by_reason: grouped.collect(),
+        by_reason: grouped.into_map(),
     })
 }
 
@@ -178,13 +179,13 @@ fn found<'a>(stopped: &'a Stopped, since: Timestamp, out: &Judging<'_>) -> Vec<F
         let ending = ending(reason)?;
         let groups = programs.worst.iter().map(|group| (group, new(&group.all)));
         let mut groups: Vec<_> = groups.filter(|(_, number)| *number > 0).collect();
-        groups.sort_by_key(|(_, number)| Reverse(*number));
+        groups.order_by_key(|(_, number)| Reverse(*number));
         let number = programs.all().filter(|stop| **stop > since).count();
         let is_enough = number >= if ending.one_is_enough { 1 } else { least.max(1) };
         is_enough.then_some(Found { reason, ending, number, groups })
     };
     let mut found: Vec<Found<'_>> = stopped.by_reason.iter().filter_map(of_reason).collect();
-    found.sort_by_key(|found| Reverse((found.ending.severity, found.number)));
+    found.order_by_key(|found| Reverse((found.ending.severity, found.number)));
     found
 }
 
@@ -207,7 +208,8 @@ fn draft(found: &[Found<'_>], is_cut: bool) -> Option<FindingDraft> {
         })
     });
     let evidence = found.iter().flat_map(|one| &one.groups).map(|(group, _)| group.worst.clone());
-    let reasons: BTreeMap<&str, usize> = found.iter().map(|one| (one.reason, one.number)).collect();
+    let reasons: BTreeMap<&str, usize> =
+        found.iter().map(|one| (one.reason, one.number)).into_map();
     let details = json!({ "reasons": reasons, "at_least": is_cut });
     Some(FindingDraft {
         severity: first.ending.severity,

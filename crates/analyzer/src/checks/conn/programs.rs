@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::tables::connection::{closed, open};
 use nats_hindsight_model::rows::tables::{ClosedConnection, Connection};
 use nats_hindsight_model::rows::{Column, Declared, Row, Table};
@@ -124,7 +125,7 @@ impl<T: Ord + Copy> Programs<T> {
             }
         }
         let mut programs: Vec<_> = programs.into_iter().collect();
-        programs.sort_by_key(|(_, (_, worst, _))| std::cmp::Reverse(*worst));
+        programs.order_by_key(|(_, (_, worst, _))| std::cmp::Reverse(*worst));
         let others = programs.split_off(NAMED.min(programs.len()));
         let group = |(program, (all, _, told)): (Program, (Vec<T>, T, Told<'a, C>))| {
             let reply = Citation::data(cited.table.endpoint(), told.server, told.bare);

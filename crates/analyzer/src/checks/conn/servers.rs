@@ -6,6 +6,7 @@ use foldhash::fast::RandomState;
 use nats_hindsight_model::View;
 use nats_hindsight_model::connection_lists::{ConnectionList, Extent, connection_lists};
 use nats_hindsight_model::epoch::ToldReply;
+use nats_hindsight_model::order::{IntoMap as _, Order as _};
 use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{
     ClosedConnection, ClosedPage, Connection, ConnectionPage,
@@ -42,7 +43,7 @@ pub(in crate::checks) fn open_connections<T>(
         by_server.entry(&list.server).or_default().push(list);
     }
     let accounts: BTreeMap<&str, &[SmolStr]> =
-        view.accountz().iter().map(|told| (told.server.as_str(), &*told.accounts)).collect();
+        view.accountz().iter().map(|told| (told.server.as_str(), &*told.accounts)).into_map();
     let pages = pages::<ConnectionPage>(view);
     servers(view, &Endpoint::CONNZ, |id, name| {
         let lists = by_server.get(id).map_or(&[][..], Vec::as_slice);
@@ -128,7 +129,7 @@ fn servers<T>(
     });
     let mut all: Vec<Server<T>> = answered.chain(silent).collect();
     // A seat whose old process is missed may have a new one that answers. That one counts.
-    all.sort_by(|a, b| (&a.subject, a.id.is_empty()).cmp(&(&b.subject, b.id.is_empty())));
+    all.order_by(|a, b| (&a.subject, a.id.is_empty()).cmp(&(&b.subject, b.id.is_empty())));
     all.dedup_by(|later, first| later.subject == first.subject);
     all
 }

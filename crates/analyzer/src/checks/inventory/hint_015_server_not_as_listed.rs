@@ -6,6 +6,7 @@ use std::sync::Arc;
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::Server;
 use nats_hindsight_model::clusters::{Cluster, ClusterTracker, TrackedCensus};
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
@@ -47,7 +48,7 @@ impl Follow for ServerNotAsListed {
         }
         let clusters = clusters(tracker, census, out);
         let there: BTreeMap<&str, &Cluster> =
-            clusters.all.iter().map(|cluster| (cluster.key.as_str(), cluster)).collect();
+            clusters.all.iter().map(|cluster| (cluster.key.as_str(), cluster)).into_map();
         for (key, cluster) in &there {
             judge_cluster(cluster, listed.get(*key), census, out);
         }

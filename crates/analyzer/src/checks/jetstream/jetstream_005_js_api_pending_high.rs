@@ -1,5 +1,6 @@
 //! `JETSTREAM_005`: very many requests to the API of JetStream wait on a server.
 
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, jetstream, server};
 use nats_hindsight_snapshot::Endpoint;
@@ -50,7 +51,7 @@ impl RowCheck for ApiPendingHigh {
             row.get(jetstream::API_INFLIGHT)?,
             statsz.unwrap_or(0),
         ];
-        told.sort_unstable();
+        told.order();
         let waiting = told[1];
         if waiting < at.settings.count(&INFLIGHT) {
             return Ok(Outcome::Ok);

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::link::leaf;
 use nats_hindsight_model::rows::tables::{Leaf, LeafList};
 use nats_hindsight_model::rows::{Declared, entry};
@@ -88,7 +89,7 @@ impl Follow for LeafLost {
     fn observe(view: &View<'_>) -> Leafs {
         let census = view.census();
         let lists: BTreeMap<&str, _> =
-            view.rows::<LeafList>().map(|(id, bare, row)| (id, (bare, row))).collect();
+            view.rows::<LeafList>().map(|(id, bare, row)| (id, (bare, row))).into_map();
         let mut leafs = Leafs {
             hubs: Vec::new(),
             silent: silent_servers(view, &census),

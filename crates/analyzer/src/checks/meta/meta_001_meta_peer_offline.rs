@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::JetStream;
 use smol_str::SmolStr;
@@ -48,7 +49,7 @@ impl RowCheck for MetaPeerOffline {
             let first = past.since.remove(&silent.name).unwrap_or(at.context.time);
             (silent.name.clone(), first)
         });
-        past.since = silent.collect();
+        past.since = silent.into_map();
         if group.silent.is_empty() {
             return Ok(Outcome::Ok);
         }

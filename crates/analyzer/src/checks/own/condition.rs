@@ -9,6 +9,7 @@ use std::thread;
 use cel::common::ast::{Expr, IdedExpr, LiteralValue, SourceInfo, operators};
 use cel::common::types::CelDouble;
 use cel::{Context, Env, ExecutionError, Program, Value};
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::tables::columns;
 use nats_hindsight_model::rows::{Declared, TableKind};
 
@@ -113,7 +114,7 @@ fn read(text: &str, table: TableKind) -> Result<Condition, At> {
     let mut expression = program.expression().clone();
     reader.prepare(&mut expression)?;
     reader.check(&expression, &reader.sample())?;
-    reader.columns.sort_by_key(|column| column.name);
+    reader.columns.order_by_key(|column| column.name);
     reader.columns.dedup_by_key(|column| column.name);
     Ok(Condition { expression, columns: reader.columns })
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
 use nats_hindsight_model::epoch::ToldReply;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::account::detail;
 use nats_hindsight_model::rows::tables::{AccountDetail, ClosedPage, Server};
 use nats_hindsight_model::rows::{Column, Declared, Row, Table};
@@ -62,7 +63,7 @@ impl Entity for AccountDetail {
             .accountz()
             .iter()
             .map(|list| (&*list.server, list.accounts.iter().collect()))
-            .collect();
+            .into_map();
         let system = system_accounts(view);
         let unreachable = silent_servers(view, &census);
         let why = unheard(view, &Endpoint::ACCOUNTZ_DETAIL);
@@ -124,7 +125,7 @@ fn untold(servers: &[ToldRow], replies: &[ToldRow]) -> Option<Hidden> {
 fn accounts<'a>(view: &View<'a>) -> BTreeMap<SmolStr, BTreeMap<&'a str, ToldRow>> {
     let listed = view.accountz().iter().flat_map(|list| &list.accounts);
     let mut all: BTreeMap<SmolStr, BTreeMap<&str, ToldRow>> =
-        listed.map(|id| (id.clone(), BTreeMap::new())).collect();
+        listed.map(|id| (id.clone(), BTreeMap::new())).into_map();
     for reply in view.replies::<AccountDetail>() {
         let Some(id) = reply.scope.and_then(|scope| scope.account.clone()) else { continue };
         let told = told(view, reply.server, reply.bare, &reply.row);
@@ -149,7 +150,7 @@ pub(in crate::checks) fn details<'a>(
 ) -> BTreeMap<SmolStr, Result<ToldReply<'a, AccountDetail>, Reason>> {
     let listed = view.accountz().iter().flat_map(|list| &list.accounts);
     let mut all: BTreeMap<SmolStr, Result<ToldReply<'_, AccountDetail>, Reason>> =
-        listed.map(|id| (id.clone(), Err(unheard(view, &Endpoint::ACCOUNTZ_DETAIL)))).collect();
+        listed.map(|id| (id.clone(), Err(unheard(view, &Endpoint::ACCOUNTZ_DETAIL)))).into_map();
     for reply in view.replies::<AccountDetail>() {
         if let Some(id) = reply.scope.and_then(|scope| scope.account.clone()) {
             all.insert(id, Ok(reply));
@@ -175,7 +176,7 @@ pub(in crate::checks) fn names(view: &View<'_>) -> BTreeMap<SmolStr, SmolStr> {
     let name = |(id, told): (SmolStr, Result<ToldReply<'_, AccountDetail>, Reason>)| {
         Some((id, told.ok()?.row.get(detail::NAME).ok().filter(|name| !name.is_empty())?))
     };
-    details(view).into_iter().filter_map(name).collect()
+    details(view).into_iter().filter_map(name).into_map()
 }
 
 impl<'a> Seen<'a, AccountDetail> {

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::tables::connection::closed;
 use nats_hindsight_model::rows::tables::{ClosedConnection, ClosedPage, Server};
 use serde_json::{Value, json};
@@ -70,7 +71,7 @@ impl Ended {
             group.pending = group.pending.max(row.get(closed::PENDING).unwrap_or_default());
         }
         let mut groups: Vec<_> = groups.into_iter().collect();
-        groups.sort_by_key(|(_, group)| Reverse(*group));
+        groups.order_by_key(|(_, group)| Reverse(*group));
         Self { groups }
     }
 

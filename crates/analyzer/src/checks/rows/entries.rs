@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use nats_hindsight_model::View;
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::tables::JetStream;
 use nats_hindsight_model::rows::{Cell, Column, Declared, KeptRow, Row, Table, Value};
 use nats_hindsight_snapshot::Endpoint;
@@ -124,7 +125,7 @@ impl<T: Entity> Entries<T> {
         let attendance = view.shared(|| Attendance::of(view));
         let mut all = T::entries(view, &attendance);
         all.extend(T::entries_of_silent(view));
-        all.sort_by(|a, b| a.subject.cmp(&b.subject));
+        all.order_by(|a, b| a.subject.cmp(&b.subject));
         // Twenty edge sites may give their servers the same names. The first one stands for all.
         all.dedup_by(|later, first| later.subject == first.subject);
         let hides_others = |entry: &mut Entry<T>| {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Peer;
 use smol_str::SmolStr;
@@ -87,7 +88,7 @@ impl Group {
         if listed == 0 && T::configured(seen) > 1 {
             return Err(Reason::FieldUnseen.into());
         }
-        silent.sort_by(|a, b| a.name.cmp(&b.name));
+        silent.order_by(|a, b| a.name.cmp(&b.name));
         let (told, needed) = T::told(seen);
         let size = told.unwrap_or(0).max(listed + 1);
         Ok(Self { size, needed: needed.unwrap_or(size / 2 + 1), heard, silent, facts })

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::View;
+use nats_hindsight_model::order::{IntoMap as _, Order as _};
 use nats_hindsight_model::rows::tables::raft::{group, peer};
 use nats_hindsight_model::rows::tables::{
     JetStream, MetaPeer, Peer, RaftAccount, RaftGroup, RaftList, RaftPeer, Server, jetstream,
@@ -139,7 +140,7 @@ fn by_server<T: Table>(view: &View<'_>) -> BTreeMap<SmolStr, ToldRow> {
     let told = |(id, bare, row): (&str, bool, Row<'_, T>)| {
         (SmolStr::new(id), ToldRow { row: row.keep(), server: name(id), bare })
     };
-    view.rows::<T>().map(told).collect()
+    view.rows::<T>().map(told).into_map()
 }
 
 impl<'a> Seen<'a, JetStream> {
@@ -167,7 +168,7 @@ impl Entity for JetStream {
 
     fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {
         let entry = |(domain, mut told): (SmolStr, Vec<MetaMember>)| {
-            told.sort_by(|a, b| a.name().cmp(b.name()));
+            told.order_by(|a, b| a.name().cmp(b.name()));
             let candidates = told.iter().map(|member| Candidate {
                 told: &member.row,
                 leads: member.leader.as_ref() == Some(member.name()),

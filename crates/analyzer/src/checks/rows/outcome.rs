@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::Declared;
 use serde_json::{Map, Value};
 
@@ -113,7 +114,7 @@ impl Bad {
             severity: self.severity,
             claim: self.claim,
             summary: self.summary,
-            key_fields: self.kind.map(|kind| ("kind", kind.into())).into_iter().collect(),
+            key_fields: self.kind.map(|kind| ("kind", kind.into())).into_iter().into_map(),
             details: Value::Object(details),
             evidence: told.into_iter().map(|(_, fact)| fact).chain(self.facts).collect(),
             members: BTreeSet::new(),

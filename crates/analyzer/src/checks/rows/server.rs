@@ -6,6 +6,7 @@ use std::sync::Arc;
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::Census;
 use nats_hindsight_model::epoch::ToldReply;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::{
     ClosedPage, ConnectionPage, Gateways, Health, JetStream, Server,
 };
@@ -188,7 +189,7 @@ fn of_servers<T: Entity<Context = Process>>(view: &View<'_>) -> Vec<Entry<T>> {
     let domains: BTreeMap<&SmolStr, &SmolStr> = view
         .sightings()
         .filter_map(|sighting| Some((&sighting.server.id, sighting.server.domain.as_ref()?)))
-        .collect();
+        .into_map();
     let answered = census.members().map(|(id, process)| Entry {
         subject: Arc::new(seat_of(id, process)),
         row: last(rows.remove(id.as_str()))

@@ -2,6 +2,7 @@
 
 mod certificate;
 
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 use serde_json::Value;
@@ -61,7 +62,7 @@ impl ClusterCheck for CertificateExpiring {
         let within = at.settings.millis(&EXPIRING_WITHIN);
         let (mut soon, later): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|one| one.left_ms <= within);
-        soon.sort_by_key(|one| one.left_ms);
+        soon.order_by_key(|one| one.left_ms);
         match (soon.first(), untold) {
             (Some(first), _) => {
                 bad(first, &soon, &later, at).facts(certificate::facts(servers, &soon)).into()

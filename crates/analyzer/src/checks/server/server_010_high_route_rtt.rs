@@ -8,6 +8,7 @@ use std::time::Duration;
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::{Census, SERVER_ENDPOINTS};
 use nats_hindsight_model::clusters::{Cluster, ClusterTracker, TrackedCensus};
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::tables::link::route;
 use nats_hindsight_model::rows::tables::{Route, Routing};
 use nats_hindsight_model::rows::{Declared, Row};
@@ -132,7 +133,7 @@ fn judge(one: &Cluster, routes: &Routes, out: &mut Judging<'_>) {
         .filter(|(pair, (rtt, _))| rtt.as_millis() >= threshold && is_inside(pair));
     let mut far: Vec<(&Pair, &(Duration, Fact))> = far.collect();
     if !far.is_empty() {
-        far.sort_by_key(|(_, (rtt, _))| std::cmp::Reverse(*rtt));
+        far.order_by_key(|(_, (rtt, _))| std::cmp::Reverse(*rtt));
         return out.finding(subject, draft(&far, &routes.census));
     }
     if let Some((reason, hides)) = hidden_members(one) {

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{Connection, ConnectionPage, Server, server};
@@ -82,6 +83,6 @@ fn readers(server: &Seen<'_, Server>) -> Vec<SmolStr> {
     }
     stalls.remove("");
     let mut names: Vec<(SmolStr, u64)> = stalls.into_iter().collect();
-    names.sort_by_key(|(_, count)| Reverse(*count));
+    names.order_by_key(|(_, count)| Reverse(*count));
     names.into_iter().take(SHOWN).map(|(name, _)| name).collect()
 }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::roster::{Instance, Roster, Service, ServiceKey};
 use nats_hindsight_model::services::{Doubt, Presence, ServiceFacts, ServiceTracker};
 use nats_hindsight_snapshot::Endpoint;
@@ -102,7 +103,7 @@ impl<'a> Count<'a> {
             instance.answered || (!asked && !service.silent_instances.contains(id))
         };
         let all = service.instances.iter();
-        let alive: BTreeMap<_, _> = all.filter(|(id, instance)| alive(id, instance)).collect();
+        let alive: BTreeMap<_, _> = all.filter(|(id, instance)| alive(id, instance)).into_map();
         let silent = service.instances.len() - alive.len();
         let unseen = |id: &&(SmolStr, SmolStr)| !service.instances.contains_key(&id.1);
         let listed = roster.leaf_instances.get(key).into_iter().flatten().filter(unseen);

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::users::UserKey;
 use nats_hindsight_snapshot::Endpoint;
@@ -66,7 +67,7 @@ fn draft(login: &Login, most: u64, tells_apart: bool) -> Option<FindingDraft> {
         return None;
     }
     let mut programs: Vec<(&(SmolStr, SmolStr), &u64)> = login.programs.iter().collect();
-    programs.sort_by_key(|(program, count)| (std::cmp::Reverse(**count), *program));
+    programs.order_by_key(|(program, count)| (std::cmp::Reverse(**count), *program));
     let ((name, ip), largest) = *programs.first()?;
     let leaks = *largest >= most && tells_apart;
     let (kind, step, summary) = if leaks {

@@ -3,6 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use nats_hindsight_model::order::{IntoMap as _, Order as _};
+
 use super::rows::{Alike, Row, Series, series};
 use crate::report::{Event, Finding, Line, Severity};
 
@@ -15,7 +17,7 @@ pub(super) fn events(findings: &[Finding]) -> Vec<Event> {
     let alone = alone.into_iter().map(|root| event(&root, Vec::new()));
     let with_effects = with_effects.into_iter().map(|(root, effects)| event(&root, effects));
     let mut events: Vec<Event> = alone.chain(with_effects).collect();
-    events.sort_by(|a, b| order(a).cmp(&order(b)));
+    events.order_by(|a, b| order(a).cmp(&order(b)));
     events
 }
 
@@ -25,7 +27,7 @@ fn by_cause<'a>(series: &'a [Series<'a>]) -> Vec<(Row<'a>, Vec<Row<'a>>)> {
         .iter()
         .enumerate()
         .flat_map(|(at, series)| series.0.iter().map(move |finding| (finding.id.as_str(), at)))
-        .collect();
+        .into_map();
     let mut roots: BTreeMap<Alike<'_>, Row<'_>> = BTreeMap::new();
     let mut effects: BTreeMap<Alike<'_>, BTreeMap<Alike<'_>, Row<'_>>> = BTreeMap::new();
     for (at, one) in series.iter().enumerate() {
@@ -61,7 +63,7 @@ fn root(of: usize, series: &[Series<'_>], by_id: &BTreeMap<&str, usize>) -> usiz
 
 fn event(root: &Row<'_>, effects: Vec<Row<'_>>) -> Event {
     let mut effects = Row::fold(effects);
-    effects.sort_by_key(Row::order);
+    effects.order_by_key(Row::order);
     let rows = || std::iter::once(root).chain(&effects);
     Event {
         root: root.last().id.clone(),

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use nats_hindsight_model::order::IntoMap as _;
+
 use super::events::is_advice;
 use super::not_seen;
 use super::says::{common_detail, names, names_with_kind, width};
@@ -19,7 +21,7 @@ const IDLE: usize = 3;
 
 pub(super) fn headline(report: &SystemReport) -> Headline {
     let findings: BTreeMap<&str, &Finding> =
-        report.findings.iter().map(|finding| (finding.id.as_str(), finding)).collect();
+        report.findings.iter().map(|finding| (finding.id.as_str(), finding)).into_map();
     let is_judged = report.checks.iter().any(|check| check.ok + check.finding > 0);
     let says = if is_judged {
         "Nothing wrong in what could be judged."

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use nats_hindsight_model::clusters::{ClusterTracker, TrackedCensus};
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::roster::{Roster, Service, ServiceKey};
 use smol_str::SmolStr;
 
@@ -168,7 +169,7 @@ fn instances(service: &Service) -> Option<(&'static str, BTreeMap<String, usize>
     }
     let state = if service.answers() || service.requests.is_empty() { "seen" } else { "silent" };
     let counts = counts.into_iter().map(|(version, count)| (version.to_owned(), count));
-    (!service.instances.is_empty()).then(|| (state, counts.collect()))
+    (!service.instances.is_empty()).then(|| (state, counts.into_map()))
 }
 
 /// The state of a service without an instance, by the verdict of the check for that.

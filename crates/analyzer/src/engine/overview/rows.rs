@@ -3,6 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use nats_hindsight_model::order::Order as _;
+
 use super::says::{sentence, together};
 use crate::report::{Finding, Line, Mark, Sentence, Severity, Subject, VerdictRun};
 
@@ -22,7 +24,7 @@ pub(super) fn series(findings: &[Finding]) -> Vec<Series<'_>> {
         all.entry((finding.code, &finding.subject)).or_default().push(finding);
     }
     let in_order = |mut findings: Vec<_>| {
-        findings.sort_by_key(|finding: &&Finding| finding.opened.moment.epoch);
+        findings.order_by_key(|finding: &&Finding| finding.opened.moment.epoch);
         Series(findings)
     };
     all.into_values().map(in_order).collect()

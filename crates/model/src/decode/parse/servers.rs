@@ -19,6 +19,7 @@ use crate::epoch::{
     AccountzRecord, LeafzRecord, PeerRecord, RoutezRecord, ServerIdentity, SettingsRecord,
     StatszRecord, VarzRecord,
 };
+use crate::order::Order as _;
 use crate::rows::{self, Layout, Quota};
 
 /// Why a reply is useless without the id of its server.
@@ -211,7 +212,7 @@ fn routez(server: &ServerIdentity, routez: &Routez<'_>) -> Content {
             Some(PeerRecord { id, name, ip: owned(route.ip.as_ref()) })
         })
         .collect();
-    peers.sort();
+    peers.order();
     peers.dedup_by(|a, b| a.id == b.id);
     Content::Routez(Arc::new(RoutezRecord { server: server.id.clone(), bare: server.bare, peers }))
 }
@@ -231,6 +232,6 @@ fn leafz(server: &ServerIdentity, leafz: &Leafz<'_>) -> Content {
         .iter()
         .map(|leaf| (owned(leaf.name.as_ref()).unwrap_or_default(), owned(leaf.account.as_ref())))
         .collect();
-    leafs.sort();
+    leafs.order();
     Content::Leafz(Arc::new(LeafzRecord { server: server.id.clone(), leafs }))
 }

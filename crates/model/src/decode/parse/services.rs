@@ -15,6 +15,7 @@ use smol_str::SmolStr;
 use super::text::{owned, time};
 use crate::decode::cache::ByteCache;
 use crate::epoch::{InstanceReply, ServedEndpoint};
+use crate::order::Order as _;
 
 /// Metadata of an instance, empty if unset; `None` if it cannot be read.
 type Metadata = Option<Arc<BTreeMap<String, String>>>;
@@ -135,7 +136,7 @@ fn announced(raw: Option<&RawValue>) -> Announced {
         announced.set().is_some_and(|all: &Vec<_>| all.iter().any(|e| e.queue_group.is_odd()));
     let endpoints = announced.readable().map(|all| {
         let mut all: Vec<ServedEndpoint> = all.into_iter().map(served).collect();
-        all.sort();
+        all.order();
         all.dedup_by(|next, first| next.requests.is_none() && next == first);
         all.into()
     });

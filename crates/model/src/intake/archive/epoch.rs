@@ -17,6 +17,7 @@ use super::pages::Pages;
 use super::requests::count_outcomes;
 use crate::intake::input::InputSource;
 use crate::intake::problem::Problem;
+use crate::order::Order as _;
 
 /// The pages of one epoch, and how its requests went.
 #[derive(Debug)]
@@ -149,7 +150,7 @@ pub(in crate::intake) fn without_repeats(
 /// Adds a problem to each epoch that began before another one of the same servers had ended: what
 /// changed in between may be in both, or in neither.
 pub(in crate::intake) fn mark_overlaps(all: &mut [Assembled]) {
-    all.sort_by(|a, b| (a.head.start, &a.head.uuid).cmp(&(b.head.start, &b.head.uuid)));
+    all.order_by(|a, b| (a.head.start, &a.head.uuid).cmp(&(b.head.start, &b.head.uuid)));
     for at in 1..all.len() {
         let (before, rest) = all.split_at_mut(at);
         let (Some(before), Some(next)) = (before.last(), rest.first_mut()) else { return };
@@ -160,7 +161,7 @@ pub(in crate::intake) fn mark_overlaps(all: &mut [Assembled]) {
             );
             let problem = next.epoch.input.problem("captures_overlap", text);
             next.problems.push(problem.of_epoch(&next.head.uuid));
-            next.problems.sort();
+            next.problems.order();
         }
     }
 }

@@ -19,6 +19,7 @@ use super::sender::{Seat, Sender, WITH_SENDER};
 use super::streams::StreamServers;
 use crate::intake::input::InputSource;
 use crate::intake::problem::Problem;
+use crate::order::Order as _;
 
 /// What reports show as the collector, and as the format, of an archive.
 const GATHERER: &str = "nats audit gather";
@@ -78,7 +79,7 @@ fn assemble_run(
     let assembled = Assembled::new(epoch, recording);
     let uuid = &assembled.head.uuid;
     let mut problems: Vec<Problem> = problems.into_iter().map(|p| p.of_epoch(uuid)).collect();
-    problems.sort();
+    problems.order();
     let complete = !container.is_salvaged()
         && !gather.identity_from_path
         && gather.metadata.is_some()
@@ -147,7 +148,7 @@ impl<'a, 'r> Run<'a, 'r> {
                     sender.id.is_some().then(|| Arc::new(sender.or_seat(&seat)))
                 });
                 let mut senders: Vec<Arc<Sender>> = senders.collect();
-                senders.sort_by(|a, b| a.id.cmp(&b.id));
+                senders.order_by(|a, b| a.id.cmp(&b.id));
                 senders.dedup_by(|a, b| a.id == b.id);
                 self.servers.insert(seat, senders);
             }

@@ -15,6 +15,7 @@ use super::page::{Detail, Page, PageBytes, PageError};
 use crate::intake::input::InputSource;
 use crate::intake::lines::{Decode, OnLine, ReadLine};
 use crate::intake::problem::Problem;
+use crate::order::Order as _;
 
 /// Bytes of unpacked pages that one thread reads in a row: enough that handing out work costs
 /// nothing, little enough that no thread waits long for another.
@@ -104,7 +105,7 @@ impl<'a> ArchiveReader<'a> {
         let threads = rayon::current_num_threads().min(stretches.len());
         let read: Vec<_> = (0..threads).into_par_iter().map(read_stretches).collect();
         let mut read: Vec<_> = read.into_iter().flatten().collect();
-        read.sort_unstable_by_key(|(at, _)| *at);
+        read.order_by_key(|(at, _)| *at);
         for (page, read) in pages.iter().zip(read.into_iter().flat_map(|(_, read)| read)) {
             self.done += 1;
             let request = (&page.kind.endpoint, page.target());
@@ -130,7 +131,7 @@ impl<'a> ArchiveReader<'a> {
 
     /// Problems of the pages that were read.
     pub(in crate::intake) fn problems(mut self) -> Vec<Problem> {
-        self.problems.sort();
+        self.problems.order();
         self.problems
     }
 }

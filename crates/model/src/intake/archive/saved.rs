@@ -20,6 +20,7 @@ use super::requests::ExpectedReplies;
 use super::sender::Sender;
 use crate::intake::input::InputSource;
 use crate::intake::problem::Problem;
+use crate::order::Order as _;
 
 /// What reports show as the collector, and as the format, of saved replies.
 const BY_HAND: &str = "saved by hand";
@@ -81,7 +82,7 @@ pub(super) fn find_saved(
 pub(in crate::intake) fn assemble_saved(
     mut saved: Vec<SavedReply>,
 ) -> (Vec<Assembled>, Vec<Problem>) {
-    saved.sort_by(|a, b| {
+    saved.order_by(|a, b| {
         (&a.folder, a.time, &a.endpoint, &a.body).cmp(&(&b.folder, b.time, &b.endpoint, &b.body))
     });
     saved.dedup_by(|a, b| (&a.folder, &a.endpoint, &a.body) == (&b.folder, &b.endpoint, &b.body));

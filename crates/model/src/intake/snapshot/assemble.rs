@@ -13,6 +13,7 @@ use super::frames::{FrameReader, FrameRef, SnapshotFiles};
 use super::reader::SnapshotEpoch;
 use crate::intake::parallel;
 use crate::intake::problem::Problem;
+use crate::order::Order as _;
 
 /// An epoch and what its header and end say.
 pub(in crate::intake) struct Assembled {
@@ -145,7 +146,7 @@ fn open(uuid: &str, found: &EpochFrames, files: &Arc<SnapshotFiles>) -> Result<A
     let unreadable = digest.as_ref().err().map(unreadable);
     let differing = found.differing.iter().map(|n| differing(*n));
     problems.extend(gaps.into_iter().chain(differing).chain(unreadable).map(problem));
-    problems.sort();
+    problems.order();
     let (totals, end_known, digest) = (ends.totals, ends.end_known, digest.unwrap_or_default());
     Ok(Assembled { epoch, head, has_header, totals, end_known, digest, complete, problems })
 }

@@ -7,6 +7,7 @@ use nats_hindsight_snapshot::format::Line;
 
 use super::frames::{FrameRef, SnapshotFiles};
 use crate::intake::problem::Problem;
+use crate::order::Order as _;
 
 /// Malformed lines of one endpoint that are listed one by one.
 const MAX_LISTED: usize = 3;
@@ -70,7 +71,7 @@ impl Dropped {
         });
         let frames = self.frames.into_iter().map(|(at, kind, text)| problem(&at, kind, text));
         let mut problems: Vec<Problem> = lines.chain(frames).collect();
-        problems.sort();
+        problems.order();
         problems
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use nats_hindsight_model::View;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::Row;
 use nats_hindsight_model::rows::tables::link::route;
 use nats_hindsight_model::rows::tables::{Route, Routing, Server, server};
@@ -25,7 +26,7 @@ pub(super) fn incomplete(view: &View<'_>) -> BTreeMap<Pair, Pool> {
     let pool = |(id, bare, row): (_, _, Row<'_, Server>)| {
         Some((id, (row.get(server::POOL_SIZE).ok()?, bare)))
     };
-    let pools: BTreeMap<&str, Pool> = view.rows::<Server>().filter_map(pool).collect();
+    let pools: BTreeMap<&str, Pool> = view.rows::<Server>().filter_map(pool).into_map();
     let mut short = BTreeMap::new();
     for (id, _, row) in view.rows::<Routing>() {
         let mut counts: BTreeMap<SmolStr, u64> = BTreeMap::new();

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::census::Census;
 use nats_hindsight_model::clusters::Cluster;
+use nats_hindsight_model::order::IntoMap as _;
 use smol_str::SmolStr;
 
 /// The key of a cluster and the name of a seat in it.
@@ -62,7 +63,7 @@ impl Replacements {
             .iter()
             .filter(|(_, seat)| cluster.newcomers.contains(*seat))
             .map(|(id, seat)| (seat, census.servers.get(id).and_then(|s| s.address.as_ref())))
-            .collect();
+            .into_map();
         let mut free: BTreeSet<&SmolStr> = addresses.keys().copied().collect();
         for (seat, member) in cluster.departed.iter().filter(|(seat, _)| before.contains(*seat)) {
             let same = |newcomer: &&&SmolStr| {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::version::{self, Gap};
 use serde::Serialize;
 use smol_str::SmolStr;
@@ -94,9 +95,9 @@ fn sorted<'a>(mix: &Mix<'a>) -> Vec<(&'a str, Vec<&'a str>)> {
     let mut all: Vec<(&str, Vec<&str>)> =
         mix.versions.iter().map(|(version, ids)| (*version, ids.clone())).collect();
     for (_, ids) in &mut all {
-        ids.sort_by_key(|id| (mix.name(id), *id));
+        ids.order_by_key(|id| (mix.name(id), *id));
     }
-    all.sort_by(|a, b| b.1.len().cmp(&a.1.len()).then_with(|| version::order(b.0, a.0)));
+    all.order_by(|a, b| b.1.len().cmp(&a.1.len()).then_with(|| version::order(b.0, a.0)));
     all
 }
 
@@ -130,7 +131,7 @@ fn outliers<'a>(mix: &Mix<'a>) -> Vec<Outlier<'a>> {
         .into_iter()
         .filter_map(|id| Some(Outlier { server: mix.name(id), version: mix.version(id)? }))
         .collect();
-    all.sort_by_key(|outlier| (outlier.server, outlier.version));
+    all.order_by_key(|outlier| (outlier.server, outlier.version));
     all.truncate(MAX_LISTED);
     all
 }
@@ -198,7 +199,7 @@ fn summary(mix: &Mix<'_>, stage: Stage) -> String {
 fn evidence(mix: &Mix<'_>) -> Vec<Fact> {
     let odd: BTreeSet<&str> = mix.outliers().into_iter().collect();
     let mut ids: Vec<&str> = mix.cluster.answered.iter().map(SmolStr::as_str).collect();
-    ids.sort_by_key(|id| (!odd.contains(id), mix.name(id), *id));
+    ids.order_by_key(|id| (!odd.contains(id), mix.name(id), *id));
     ids.into_iter()
         .filter_map(|id| {
             let told = mix.census.servers.get(id)?.version.as_ref()?;

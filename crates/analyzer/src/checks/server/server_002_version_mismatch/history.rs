@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use nats_hindsight_model::census::Server;
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::version::direction;
 use smol_str::SmolStr;
 
@@ -90,7 +91,7 @@ impl History {
 
     fn replace_previous(&mut self, mix: &Mix<'_>, now: &[(&SmolStr, &SmolStr)]) {
         let now: BTreeMap<SmolStr, SmolStr> =
-            now.iter().map(|(seat, version)| ((*seat).clone(), (*version).clone())).collect();
+            now.iter().map(|(seat, version)| ((*seat).clone(), (*version).clone())).into_map();
         self.note_replacement(mix, &now);
         let changed = |seat: &SmolStr, version: &SmolStr| self.previous.get(seat) != Some(version);
         for (seat, version) in now.iter().filter(|(seat, version)| changed(seat, version)) {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::settings::{ComparableSetting, FEATURE_FLAGS, SETTINGS, Settings, Unit};
 use nats_hindsight_snapshot::Endpoint;
 use serde::Serialize;
@@ -220,7 +221,7 @@ fn evidence(skew: &Skew<'_>) -> Vec<Fact> {
             }
         }
     }
-    facts.sort_by_key(|(odd, _)| !odd);
+    facts.order_by_key(|(odd, _)| !odd);
     facts.into_iter().map(|(_, fact)| fact).collect()
 }
 

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
 use nats_hindsight_model::clusters::{ClusterTracker, TrackedCensus};
+use nats_hindsight_model::order::{IntoMap as _, Order as _};
 use nats_hindsight_model::settings::Settings;
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
@@ -73,12 +74,12 @@ impl Follow for SettingsSkew {
     fn observe(view: &View<'_>) -> Facts {
         // Over HTTP some settings are those of the start, so a reply from the system account wins.
         let mut records: Vec<_> = view.settings().iter().collect();
-        records.sort_by_key(|record| !record.bare);
+        records.order_by_key(|record| !record.bare);
         let varz = records.into_iter().map(|record| {
             let settings = record.settings().clone();
             (record.server.clone(), VarzSettings { settings, bare: record.bare })
         });
-        Facts { census: view.census(), varz: varz.collect() }
+        Facts { census: view.census(), varz: varz.into_map() }
     }
 
     fn judge(state: &mut State, facts: &Facts, out: &mut Judging<'_>) {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_model::census::Census;
 use nats_hindsight_model::clusters::Cluster;
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::settings::{ComparableSetting, SettingValue, Settings};
 use serde_json::Value;
 use smol_str::SmolStr;
@@ -72,7 +73,7 @@ impl<'a> Skew<'a> {
     /// Servers by value, the most frequent value first. Equally frequent values are sorted by the
     /// names of their servers.
     fn groups(&self, mut stated: Vec<(&'a Value, &'a str)>) -> Vec<(&'a Value, Vec<&'a str>)> {
-        stated.sort_by_key(|(_, id)| (self.name(id), *id));
+        stated.order_by_key(|(_, id)| (self.name(id), *id));
         let mut groups: Vec<(&Value, Vec<&str>)> = Vec::new();
         for (value, id) in stated {
             match groups.iter_mut().find(|(known, _)| *known == value) {
@@ -80,7 +81,7 @@ impl<'a> Skew<'a> {
                 None => groups.push((value, vec![id])),
             }
         }
-        groups.sort_by_key(|(_, ids)| std::cmp::Reverse(ids.len()));
+        groups.order_by_key(|(_, ids)| std::cmp::Reverse(ids.len()));
         groups
     }
 
@@ -123,7 +124,7 @@ impl<'a> Skew<'a> {
                 all.extend(ids.iter().map(|id| (self.name(id), *id, difference.setting, *value)));
             }
         }
-        all.sort_by_key(|(name, id, setting, _)| (*name, *id, *setting));
+        all.order_by_key(|(name, id, setting, _)| (*name, *id, *setting));
         all
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::roster::{Instance, Service};
 use smol_str::{SmolStr, format_smolstr};
 
@@ -134,6 +135,6 @@ impl<'a> Facets<'a> {
     }
 
     pub(super) fn counts(&self, facet: Facet) -> BTreeMap<SmolStr, usize> {
-        self.values(facet).iter().map(|(value, ids)| (value.clone(), ids.len())).collect()
+        self.values(facet).iter().map(|(value, ids)| (value.clone(), ids.len())).into_map()
     }
 }

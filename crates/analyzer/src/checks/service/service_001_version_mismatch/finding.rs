@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::epoch::ServedEndpoint;
+use nats_hindsight_model::order::{IntoMap as _, Order as _};
 use nats_hindsight_model::roster::Instance;
 use nats_hindsight_model::services::ServiceFacts;
 use nats_hindsight_snapshot::Endpoint;
@@ -74,7 +75,7 @@ pub(super) fn draft(
 
 fn claim(facets: &Facets<'_>, origin: &Origin) -> Claim {
     let mut sides: Vec<(SmolStr, usize)> = facets.counts(origin.side).into_iter().collect();
-    sides.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
+    sides.order_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
     let sides: Vec<SmolStr> = sides.into_iter().map(|(value, _)| value).collect();
     let (step, next) = match origin.stage {
         Stage::Rolling => ("let the rollout of ", " finish, and watch its errors"),
@@ -161,7 +162,7 @@ fn contract(facets: &Facets<'_>, side: Facet) -> Vec<Value> {
                 (value, contracts.into_iter().flat_map(|all| all.iter()).map(announced).collect())
             })
         })
-        .collect();
+        .into_map();
     let mut only = Vec::new();
     for (value, endpoints) in &sides {
         for endpoint in endpoints {
@@ -219,7 +220,7 @@ fn summary(facets: &Facets<'_>, fired: &BTreeSet<Facet>, origin: &Origin) -> Str
             Facet::LibraryVersion => "library",
         };
         let mut counts: Vec<(SmolStr, usize)> = facets.counts(*facet).into_iter().collect();
-        counts.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
+        counts.order_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
         let sides: Vec<String> =
             counts.into_iter().map(|(value, count)| format!("{count} × {value}")).collect();
         parts.push(format!("{what}: {}", sides.join(", ")));
@@ -247,7 +248,7 @@ fn evidence(
 ) -> Vec<Fact> {
     let odd: BTreeSet<&str> = odd(facets, side).into_iter().map(|(id, _)| id).collect();
     let mut ids: Vec<&SmolStr> = facets.service.instances.keys().collect();
-    ids.sort_by_key(|id| (!odd.contains(id.as_str()), *id));
+    ids.order_by_key(|id| (!odd.contains(id.as_str()), *id));
     let mut all = Vec::new();
     for id in ids {
         let Some(instance) = facets.service.instances.get(id) else { continue };

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
+use nats_hindsight_model::order::{IntoMap as _, Order as _};
 use nats_hindsight_model::roster::Instance;
 use nats_hindsight_model::version::direction;
 use smol_str::SmolStr;
@@ -121,7 +122,7 @@ impl History {
     ) -> &'static str {
         let counts = facets.counts(side);
         let mut sorted: Vec<(&SmolStr, usize)> = counts.iter().map(|(v, n)| (v, *n)).collect();
-        sorted.sort_by_key(|(_, count)| *count);
+        sorted.order_by_key(|(_, count)| *count);
         let [(minority, few), (majority, many)] = sorted.as_slice() else { return "split" };
         if few == many {
             return "split";
@@ -180,7 +181,7 @@ impl History {
             .instances
             .iter()
             .filter_map(|(id, instance)| Some((id.clone(), instance.served?)))
-            .collect();
+            .into_map();
     }
 }
 

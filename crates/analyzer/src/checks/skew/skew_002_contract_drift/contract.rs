@@ -8,6 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::epoch::ServedEndpoint;
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::roster::{Instance, Service};
 use serde_json::{Value, json};
 use smol_str::SmolStr;
@@ -183,7 +184,7 @@ impl<'a> Contracts<'a> {
             by_endpoint(version, members, &mut all);
             by_metadata(version, members, &mut all);
         }
-        all.sort_by_key(|difference| (difference.kind, difference.version, difference.endpoint));
+        all.order_by_key(|difference| (difference.kind, difference.version, difference.endpoint));
         all
     }
 }

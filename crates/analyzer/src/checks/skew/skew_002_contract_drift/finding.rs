@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::roster::{Instance, Service};
 use nats_hindsight_model::services::ServiceFacts;
 use nats_hindsight_snapshot::Endpoint;
@@ -122,7 +123,7 @@ fn summary(
 /// One difference in words.
 fn words(difference: &Difference<'_>) -> String {
     let mut sides: Vec<_> = difference.sides.iter().collect();
-    sides.sort_by(|a, b| b.1.len().cmp(&a.1.len()).then_with(|| a.0.cmp(b.0)));
+    sides.order_by(|a, b| b.1.len().cmp(&a.1.len()).then_with(|| a.0.cmp(b.0)));
     let sides: Vec<String> =
         sides.iter().map(|(side, ids)| format!("{} × {}", ids.len(), side.words())).collect();
     let (sides, version) = (sides.join(", "), difference.version);
@@ -156,7 +157,7 @@ fn evidence(differences: &[Difference<'_>]) -> Vec<Fact> {
     for difference in differences {
         let majority = difference.majority();
         let mut sides: Vec<_> = difference.sides.iter().collect();
-        sides.sort_by_key(|(side, _)| Some(*side) == majority);
+        sides.order_by_key(|(side, _)| Some(*side) == majority);
         for (side, ids) in sides {
             for id in ids.iter().take(MAX_LISTED) {
                 let info = Citation::reply(Endpoint::SRV_INFO, id);

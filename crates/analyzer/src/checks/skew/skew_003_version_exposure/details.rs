@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::version;
 use serde_json::{Map, Value, json};
 use smol_str::SmolStr;
@@ -51,7 +52,7 @@ pub(super) fn draft(
     evidence: Vec<Fact>,
 ) -> FindingDraft {
     let mut now: Vec<&str> = versions(members).into_iter().collect();
-    now.sort_by(|a, b| version::order(a, b));
+    now.order_by(|a, b| version::order(a, b));
     let beside: Vec<String> = now
         .iter()
         .take(MAX_LISTED)
@@ -82,7 +83,7 @@ pub(super) fn draft(
 /// The numbers of a window so far.
 pub(super) fn details(terms: Terms, exposure: &Exposure) -> Value {
     let mut sides: Vec<(&SmolStr, &Totals)> = exposure.sides.iter().collect();
-    sides.sort_by(|a, b| version::order(a.0, b.0));
+    sides.order_by(|a, b| version::order(a.0, b.0));
     let left_out: usize = sides.iter().skip(MAX_LISTED).map(|(_, side)| side.members).sum();
     let listed: Vec<Value> = sides
         .iter()

@@ -9,6 +9,7 @@ mod properties;
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
+use nats_hindsight_model::order::IntoMap as _;
 
 use smol_str::SmolStr;
 
@@ -172,7 +173,7 @@ impl Ledger {
         context: &EpochContext,
     ) -> Option<Exposure> {
         let after: BTreeMap<SmolStr, Option<Reading>> =
-            members.iter().map(|member| (member.id.clone(), member.reading)).collect();
+            members.iter().map(|member| (member.id.clone(), member.reading)).into_map();
         let exposure =
             self.window.take().map(|window| window.exposure(Some((&after, context.time))));
         self.last_ok = Some(context.time);

@@ -9,6 +9,7 @@ use nats_hindsight_model::View;
 use nats_hindsight_model::census::{Census, SERVER_ENDPOINTS};
 use nats_hindsight_model::clusters::Cluster;
 use nats_hindsight_model::epoch::{ServedEndpoint, ServiceRecord, VarzRecord};
+use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::roster::{Instance, Service, ServiceKey};
 use nats_hindsight_model::services::{ServiceFacts, ServiceTracker};
 use nats_hindsight_snapshot::Endpoint;
@@ -73,8 +74,8 @@ impl Follow for VersionExposure {
     fn observe(view: &View<'_>) -> Facts {
         Facts {
             services: ServiceFacts::of(view),
-            served: view.services().filter_map(served).collect(),
-            messages: view.varz().iter().filter_map(|varz| messages(varz)).collect(),
+            served: view.services().filter_map(served).into_map(),
+            messages: view.varz().iter().filter_map(|varz| messages(varz)).into_map(),
         }
     }
 

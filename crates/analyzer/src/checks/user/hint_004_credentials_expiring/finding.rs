@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use nats_hindsight_model::epoch::Expiry;
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::users::{User, UserConnection, UserKey};
 use nats_hindsight_snapshot::Endpoint;
 use serde_json::{Value, json};
@@ -37,7 +38,7 @@ pub(super) fn draft(
             _ => None,
         })
         .collect();
-    soon.sort_by_key(|(place, _, at)| (*at, *place));
+    soon.order_by_key(|(place, _, at)| (*at, *place));
     let (_, first, at) = *soon.first()?;
     let stage = match left(at) {
         left if left <= 0 => "expired",

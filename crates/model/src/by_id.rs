@@ -59,3 +59,13 @@ impl<'a, T> IntoIterator for &'a ById<T> {
         self.iter()
     }
 }
+
+/// The first bytes of an id as a number. Numbers compare faster than texts, and few ids share them.
+pub(crate) fn first_bytes(id: &str) -> u64 {
+    if let Some(first) = id.as_bytes().first_chunk() {
+        return u64::from_be_bytes(*first);
+    }
+    let mut first = [0; 8];
+    first.iter_mut().zip(id.bytes()).for_each(|(to, byte)| *to = byte);
+    u64::from_be_bytes(first)
+}

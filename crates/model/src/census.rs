@@ -185,12 +185,11 @@ impl Server {
 impl Census {
     /// Joins what the tables of an epoch say about servers.
     pub fn of(tables: &Tables<'_>) -> Self {
-        let mut servers = Servers::default();
-        let mut sightings: Vec<(usize, &Sighting)> =
-            tables.sightings().map(|sighting| (rank(&sighting.endpoint), sighting)).collect();
-        sightings.order_by(|(a, one), (b, other)| {
-            (a, one.arrival_us, &one.server.id).cmp(&(b, other.arrival_us, &other.server.id))
-        });
+        let mut servers = Servers::with_capacity(tables.varz().len().max(tables.statsz().len()));
+        // Only the order among the replies of one server matters.
+        let mut sightings: Vec<((usize, u64), &Sighting)> =
+            tables.sightings().map(|one| ((rank(&one.endpoint), one.arrival_us), one)).collect();
+        sightings.order_by_key(|(order, _)| *order);
         for (_, sighting) in sightings {
             servers.entry(&sighting.server.id).add_sighting(sighting);
         }

@@ -25,7 +25,8 @@ pub struct Moved {
 impl Clocks {
     /// The clocks in the replies of an epoch.
     pub fn of(epoch: &Epoch) -> Self {
-        let mut first: HashMap<SmolStr, Timestamp, RandomState> = HashMap::default();
+        let mut first: HashMap<SmolStr, Timestamp, RandomState> =
+            HashMap::with_capacity_and_hasher(epoch.varz.len(), RandomState::default());
         for server in epoch.sightings.iter().map(|sighting| &sighting.server) {
             let Some(now) = server.now else { continue };
             match first.get_mut(&server.id) {

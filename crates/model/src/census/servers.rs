@@ -6,6 +6,7 @@ use foldhash::fast::RandomState;
 use smol_str::SmolStr;
 
 use super::Server;
+use crate::by_id::first_bytes;
 
 /// Servers by id. Every check looks up every server, and ids are long and begin alike. In a tree,
 /// comparing them would take most of the time.
@@ -21,6 +22,11 @@ type Iter<'a> =
     std::iter::Map<std::slice::Iter<'a, Server>, fn(&'a Server) -> (&'a SmolStr, &'a Server)>;
 
 impl Servers {
+    pub(super) fn with_capacity(servers: usize) -> Self {
+        let at = HashMap::with_capacity_and_hasher(servers, RandomState::default());
+        Self { all: Vec::with_capacity(servers), at }
+    }
+
     /// The server with an id.
     pub fn get(&self, id: &str) -> Option<&Server> {
         self.all.get(*self.at.get(id)?)
@@ -75,7 +81,7 @@ impl Servers {
     pub(super) fn sort(&mut self) {
         // Servers are large, so each is moved only once. No id is hashed again.
         let mut order: Vec<usize> = (0..self.all.len()).collect();
-        order.sort_by(|a, b| self.all[*a].id.cmp(&self.all[*b].id));
+        order.sort_by_cached_key(|at| (first_bytes(&self.all[*at].id), &self.all[*at].id));
         let mut places = vec![0; order.len()];
         for (to, from) in order.iter().enumerate() {
             places[*from] = to;

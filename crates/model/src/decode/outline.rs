@@ -20,6 +20,9 @@ const MAX_BYTES: usize = 16 << 20;
 /// Longer replies are lists, whose form changes all the time.
 const MAX_LENGTH: usize = 16 << 10;
 
+/// Bytes by which the values that moved are seldom longer.
+const GROWTH: usize = 32;
+
 /// How deep the values of a reply may stand.
 const MAX_DEPTH: usize = 16;
 
@@ -31,16 +34,16 @@ pub(super) struct Outlines(ByteCache<Arc<Outline>, MAX_BYTES, 0>);
 struct Outline {
     reply: Box<[u8]>,
     values: Vec<Value>,
-    /// The reply without its values and without the fields that nobody reads.
-    frame: Vec<u8>,
+    /// The reply without the fields that nobody reads.
+    short: Vec<u8>,
 }
 
 /// A text, a number or a flag.
 struct Value {
-    start: u32,
-    end: u32,
-    /// Its place in the frame, if somebody reads it.
-    place: Option<u32>,
+    start: u16,
+    end: u16,
+    /// Its place in the short reply, if somebody reads it.
+    place: Option<u16>,
 }
 
 impl Outlines {
@@ -57,13 +60,13 @@ impl Outlines {
         reply: &[u8],
         is_read: &dyn Fn(&[u8], &[u8]) -> bool,
     ) {
-        let mut scan = Scan { reply, at: 0, values: Vec::new(), frame: Vec::new(), is_read };
+        let mut scan = Scan { reply, at: 0, values: Vec::new(), short: Vec::new(), is_read };
         if reply.len() > MAX_LENGTH || scan.value(true, 0, b"").is_none() || scan.at < reply.len() {
             return;
         }
-        let Scan { values, frame, .. } = scan;
+        let Scan { values, short, .. } = scan;
         if let Some(key) = self.0.key(sender, reply) {
-            self.0.insert(key, Arc::new(Outline { reply: reply.into(), values, frame }));
+            self.0.insert(key, Arc::new(Outline { reply: reply.into(), values, short }));
         }
     }
 }
@@ -71,32 +74,32 @@ impl Outlines {
 impl Outline {
     /// The wanted part of a reply; `None` if it has another form.
     fn shorten(&self, reply: &[u8]) -> Option<Vec<u8>> {
-        let mut short = Vec::with_capacity(self.frame.len() * 2);
-        let mut framed = 0;
-        // Up to here both are the same. Behind the last value that moved, the new reply is so much ahead.
-        let (mut same, mut ahead) = (alike(&self.reply, reply), 0_isize);
-        for value in &self.values {
-            let (start, end) = (value.start as usize, value.end as usize);
-            let new_start = start.checked_add_signed(ahead)?;
-            let mut new_end = end.checked_add_signed(ahead)?;
+        let mut short = Vec::with_capacity(self.short.len() + GROWTH);
+        let (mut values, mut copied) = (self.values.iter(), 0);
+        // Up to here both are compared.
+        let (mut old, mut new) = (0, 0);
+        loop {
+            let same = old + alike(self.reply.get(old..)?, reply.get(new..)?);
             // A number ends only where something else begins.
-            if same <= end {
-                if same < start {
-                    return None;
-                }
-                new_end = new_start + plain_value(reply.get(new_start..)?)?;
-                ahead = new_end.cast_signed() - end.cast_signed();
-                same = end + alike(self.reply.get(end..)?, reply.get(new_end..)?);
+            let Some(moved) = values.find(|value| same <= usize::from(value.end)) else {
+                short.extend_from_slice(self.short.get(copied..)?);
+                return (same == self.reply.len() && new + (same - old) == reply.len())
+                    .then_some(short);
+            };
+            let (start, end) = (usize::from(moved.start), usize::from(moved.end));
+            if same < start {
+                return None;
             }
-            if let Some(place) = value.place {
-                short.extend_from_slice(self.frame.get(framed..place as usize)?);
-                short.extend_from_slice(reply.get(new_start..new_end)?);
-                framed = place as usize;
+            new += start - old;
+            let value = reply.get(new..)?;
+            let value = value.get(..plain_value(value)?)?;
+            if let Some(place) = moved.place.map(usize::from) {
+                short.extend_from_slice(self.short.get(copied..place)?);
+                short.extend_from_slice(value);
+                copied = place + (end - start);
             }
+            (old, new) = (end, new + value.len());
         }
-        short.extend_from_slice(self.frame.get(framed..)?);
-        let is_whole = same == self.reply.len() && same.checked_add_signed(ahead)? == reply.len();
-        is_whole.then_some(short)
     }
 }
 
@@ -151,7 +154,7 @@ struct Scan<'a> {
     reply: &'a [u8],
     at: usize,
     values: Vec<Value>,
-    frame: Vec<u8>,
+    short: Vec<u8>,
     is_read: &'a dyn Fn(&[u8], &[u8]) -> bool,
 }
 
@@ -169,10 +172,11 @@ impl<'a> Scan<'a> {
             b'"' => text(rest)?,
             _ => plain_value(rest)?,
         };
-        let place = is_read.then(|| u32::try_from(self.frame.len())).transpose().ok()?;
-        let start = u32::try_from(self.at).ok()?;
+        let place = is_read.then(|| u16::try_from(self.short.len())).transpose().ok()?;
+        let start = u16::try_from(self.at).ok()?;
+        self.write(is_read, rest.get(..length)?);
         self.at += length;
-        self.values.push(Value { start, end: u32::try_from(self.at).ok()?, place });
+        self.values.push(Value { start, end: u16::try_from(self.at).ok()?, place });
         Some(())
     }
 
@@ -219,7 +223,7 @@ impl<'a> Scan<'a> {
 
     fn write(&mut self, is_read: bool, text: &[u8]) {
         if is_read {
-            self.frame.extend_from_slice(text);
+            self.short.extend_from_slice(text);
         }
     }
 }

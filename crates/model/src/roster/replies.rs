@@ -7,6 +7,7 @@ use foldhash::fast::RandomState;
 use nats_hindsight_snapshot::Endpoint;
 
 use super::{Instance, Roster};
+use crate::by_id::first_bytes;
 use crate::epoch::{ServedEndpoint, ServiceRecord, Tables};
 
 /// A reply, behind the number by which replies are sorted first.
@@ -44,16 +45,6 @@ impl Roster {
             all.extend(instances);
         }
     }
-}
-
-/// The first bytes of an id as a number. Numbers compare faster than texts, and few ids share them.
-fn first_bytes(id: &str) -> u64 {
-    if let Some(first) = id.as_bytes().first_chunk() {
-        return u64::from_be_bytes(*first);
-    }
-    let mut first = [0; 8];
-    first.iter_mut().zip(id.bytes()).for_each(|(to, byte)| *to = byte);
-    u64::from_be_bytes(first)
 }
 
 impl Instance {

@@ -118,7 +118,7 @@ impl<'a> Rest<'a> {
     }
 
     /// Reads a text behind its key, up to the closing quote.
-    fn text(&mut self, key: &[u8]) -> Option<&'a str> {
+    fn text<const N: usize>(&mut self, key: &[u8; N]) -> Option<&'a str> {
         let behind = self.0.strip_prefix(key)?;
         let end = memchr::memchr2(b'"', b'\\', behind)?;
         let (text, rest) = behind.split_at_checked(end)?;
@@ -130,7 +130,7 @@ impl<'a> Rest<'a> {
     }
 
     /// Reads a whole number behind its key.
-    fn number(&mut self, key: &[u8]) -> Option<u64> {
+    fn number<const N: usize>(&mut self, key: &[u8; N]) -> Option<u64> {
         let behind = self.0.strip_prefix(key)?;
         let digits = behind.iter().take_while(|byte| byte.is_ascii_digit()).count();
         let (digits, rest) = behind.split_at_checked(digits)?;
@@ -147,7 +147,8 @@ impl<'a> Rest<'a> {
 }
 
 fn has_control_characters(text: &[u8]) -> bool {
-    text.iter().any(|byte| *byte < b' ')
+    // Without a way out in the middle, many bytes are looked at at once.
+    text.iter().fold(u8::MAX, |least, byte| least.min(*byte)) < b' '
 }
 
 #[cfg(test)]

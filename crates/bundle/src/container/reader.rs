@@ -3,6 +3,7 @@
 use std::io;
 
 use flate2::{Decompress, FlushDecompress, Status};
+use libdeflater::Decompressor;
 use nats_hindsight_snapshot::format::ReadAt;
 
 use super::contents::Container;
@@ -28,6 +29,8 @@ pub struct Reader<'a> {
     container: &'a Container,
     source: &'a dyn ReadAt,
     inflater: Decompress,
+    /// Inflates sound entries at once.
+    at_once: Decompressor,
     window: Window,
     unpacked: Vec<u8>,
 }
@@ -36,7 +39,14 @@ impl<'a> Reader<'a> {
     /// A reader for a container and the source it was opened from.
     pub fn new(container: &'a Container, source: &'a dyn ReadAt) -> Self {
         let (window, unpacked) = (Window::default(), Vec::new());
-        Self { container, source, inflater: Decompress::new(false), window, unpacked }
+        Self {
+            container,
+            source,
+            inflater: Decompress::new(false),
+            at_once: Decompressor::new(),
+            window,
+            unpacked,
+        }
     }
 
     /// The container.
@@ -92,7 +102,7 @@ impl<'a> Reader<'a> {
     fn fetch(&mut self, index: usize, entry: &Entry) -> Result<&[u8], Problem> {
         let stored = stored(self.container, self.source, &mut self.window, index, entry)?;
         let bytes = if entry.deflated {
-            inflate(&mut self.inflater, stored, entry, &mut self.unpacked)?
+            inflate((&mut self.at_once, &mut self.inflater), stored, entry, &mut self.unpacked)?
         } else {
             stored
         };
@@ -128,7 +138,7 @@ fn in_memory<'a>(held: &'a [u8], entry: &Entry) -> Result<&'a [u8], Problem> {
 }
 
 fn inflate<'a>(
-    inflater: &mut Decompress,
+    (at_once, inflater): (&mut Decompressor, &mut Decompress),
     stored: &[u8],
     entry: &Entry,
     unpacked: &'a mut Vec<u8>,
@@ -140,6 +150,9 @@ fn inflate<'a>(
     }
     if unpacked.len() < room {
         unpacked.resize(room, 0);
+    }
+    if let Ok(count) = at_once.deflate_decompress(stored, &mut unpacked[..room]) {
+        return Ok(&unpacked[..count]);
     }
     inflater.reset(false);
     let status = inflater.decompress(stored, &mut unpacked[..room], FlushDecompress::Finish);

@@ -45,7 +45,7 @@ fn many_checks_make_one_screen() {
 
 /// Copies a stream many times. The leader of each copy loses its replicas at a time of its own, and each
 /// copy holds another number of messages.
-fn many_streams(epoch: &mut Epoch, number: usize, times: usize) {
+pub(crate) fn many_streams(epoch: &mut Epoch, number: usize, times: usize) {
     for reply in epoch.replies.iter_mut().filter(|reply| reply.line.endpoint == Endpoint::JSZ) {
         let accounts = reply.body["data"]["account_details"].as_array_mut();
         for account in accounts.into_iter().flatten() {

@@ -9,8 +9,9 @@ use assert_cmd::Command;
 use nats_hindsight_analyzer::engine::{Options, analyze};
 use nats_hindsight_model::intake::{Source, open};
 use nats_hindsight_render as render;
+use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::Limits;
-use nats_hindsight_tests::recording::{DISTINCT, fixtures, scenarios};
+use nats_hindsight_tests::recording::{DISTINCT, Recording, fixtures, scenarios};
 use nats_hindsight_tests::workers::on_all_cores;
 use serde_json::Value;
 
@@ -37,7 +38,11 @@ fn nameless(printed: &str) -> String {
 }
 
 fn report(sources: &[Source], threads: usize) -> String {
-    let intake = open(sources, &Limits::default(), &|_, _| ControlFlow::Continue(())).unwrap();
+    report_within(&Limits::default(), sources, threads)
+}
+
+fn report_within(limits: &Limits, sources: &[Source], threads: usize) -> String {
+    let intake = open(sources, limits, &|_, _| ControlFlow::Continue(())).unwrap();
     let options = Options { threads: Some(threads), ..Options::default() };
     nameless(&render::json::render(
         &analyze(&intake, &options, &|_, _| ControlFlow::Continue(())).unwrap(),
@@ -169,4 +174,23 @@ fn a_pipe_changes_nothing() {
 /// A path relative to `fixtures/`.
 fn name(path: &Path) -> &Path {
     path.strip_prefix(fixtures()).unwrap()
+}
+
+/// Its frames are read side by side, and its streams are joined in parts.
+#[test]
+fn the_number_of_threads_changes_nothing_in_one_large_epoch() {
+    let recording =
+        Recording::epoch("jetstream", 2).each(|epoch| crate::crowds::many_streams(epoch, 1, 3_100));
+    let intake = recording.open();
+    let frames = intake.epochs[0].frames().iter().filter(|at| at.endpoint == Endpoint::JSZ);
+    assert!(frames.count() >= 3);
+    let sources = [held(recording.to_bytes(), "large".to_owned())];
+    for max_streams in [10_000, 5_000] {
+        let limits = Limits { max_streams, ..Limits::default() };
+        let one = report_within(&limits, &sources, 1);
+        assert_eq!(one.contains("ORDERS-3096"), max_streams == 10_000);
+        for threads in [2, 7] {
+            assert!(report_within(&limits, &sources, threads) == one, "{threads} threads");
+        }
+    }
 }

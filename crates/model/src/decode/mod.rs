@@ -43,9 +43,14 @@ pub fn load(
     let unread = |endpoint: &Endpoint| {
         always(endpoint) && !(known_end.is_some() && *endpoint == Endpoint::END)
     };
-    let epoch = cache.empty_epoch(index.head.clone().with_expects(Arc::default()));
-    let store = Store::new(epoch, index.limits(), wanted);
-    let (mut epoch, problems) = read(index, &unread, store, cache);
+    let read_on = |threads| {
+        let epoch = cache.empty_epoch(index.head.clone().with_expects(Arc::default()));
+        read(index, &unread, Store::new(epoch, index.limits(), wanted), (cache, threads))
+    };
+    let side_by_side =
+        (cache.threads() > 1 && !index.is_archive()).then(|| read_on(cache.threads()));
+    let (mut epoch, problems) =
+        side_by_side.filter(|(epoch, _)| has_all_streams(epoch)).unwrap_or_else(|| read_on(1));
     epoch.end = known_end.cloned().or(epoch.end);
     epoch.read = index.endpoints().into_iter().filter(|endpoint| always(endpoint)).collect();
     epoch.whole = index.complete && problems.is_empty();
@@ -54,23 +59,29 @@ pub fn load(
     (epoch, problems)
 }
 
+/// Whether no stream was left out. Otherwise it would depend on the pace of threads which ones are beyond the limit,
+/// and whether a damaged one among them is noticed.
+fn has_all_streams(epoch: &Epoch) -> bool {
+    epoch.streams_beyond == 0 && epoch.malformed.iter().all(|reply| reply.endpoint != Endpoint::JSZ)
+}
+
 /// Reads the replies of the wanted endpoints, without the header and the end of the epoch.
 pub fn replies(index: &EpochIndex, wanted: &dyn Fn(&Endpoint) -> bool) -> Epoch {
     let epoch = Epoch::empty(index.head.clone().with_expects(Arc::default()));
     let store = Store::new(epoch, index.limits(), wanted);
-    read(index, wanted, store, &DecodeCache::default().for_epochs(1)).0
+    read(index, wanted, store, (&DecodeCache::default().for_epochs(1), 1)).0
 }
 
 fn read(
     index: &EpochIndex,
     wanted: &dyn Fn(&Endpoint) -> bool,
     mut store: Store<'_>,
-    cache: &DecodeCache,
+    (cache, threads): (&DecodeCache, usize),
 ) -> (Epoch, Vec<Problem>) {
     store.with_expected = cache.expected;
     let decoder = ReplyDecoder::new(index.limits(), cache);
     let decode = |lines: &[&Reply<'_>]| decoder.decode(lines);
-    let mut reader = index.reader(wanted, &decode).with_threads(cache.threads());
+    let mut reader = index.reader(wanted, &decode).with_threads(threads);
     while reader.next_lines(&mut |line| match line {
         ReadLine::Reply(line, parsed) => store.add_reply(line, parsed),
         ReadLine::Other(line) => store.add_line(line),

@@ -105,7 +105,7 @@ pub struct ServiceRecord {
     pub arrival_us: u64,
 }
 
-/// The content of a reply from a service instance.
+/// The content of a reply from a service instance, without its id. Instances that are alike share it.
 #[derive(Clone, Debug)]
 pub struct InstanceReply {
     /// Service name.

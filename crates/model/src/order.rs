@@ -1,7 +1,7 @@
 //! Sorting and ordered maps that are quick to build.
 //!
 //! The standard library makes a copy of its whole sort for each place that sorts, and for each place that collects a
-//! map. These copies were a quarter of the code of the model and the analyzer. All places that use this module share
+//! map. These copies were a fifth of the code of the analyzer. All places that use this module share
 //! one. The few in which sorting shows in a profile use the standard library.
 
 use std::cmp::Ordering;

@@ -9,7 +9,7 @@
 //! | `judge` | does that for the epochs of a recording, several at a time |
 //! | `follow` | does it for epochs that come one by one |
 //! | `timeline` | lets the checks judge these facts, one epoch after the other |
-//! | `fold` | turns verdicts into intervals |
+//! | `fold` | turns verdicts into intervals, by the `numbers` of their subjects |
 //! | `report` | makes the report of a system from its intervals and gaps |
 //!
 //! While an epoch is judged, the next few are observed in parallel, so memory does not grow with the

@@ -4,6 +4,7 @@
 //! finds them again, [`wire`] holds tolerant structs of the replies themselves. This crate
 //! interprets nothing: the model decides what a reply *means*.
 
+mod digest;
 pub mod endpoint;
 pub mod endpoints;
 pub mod format;
@@ -11,5 +12,6 @@ pub mod json;
 pub mod lines;
 pub mod wire;
 
+pub use digest::Digest;
 pub use endpoint::Endpoint;
 pub use endpoints::Endpoints;

@@ -45,9 +45,9 @@ impl Container {
 impl CompactEntries {
     /// Compacts some entries, in the given order. The problems of the container are left out.
     fn of(container: &Container, indexes: &[usize]) -> io::Result<Self> {
-        let entries = || indexes.iter().map(|index| (*index, container.entries.get(*index)));
-        let chosen =
-            || entries().filter_map(|(index, entry)| Some((container.name(index), entry?)));
+        let find = |index: &usize| Some((container.name(*index), container.entries.get(*index)?));
+        let chosen: Vec<(&str, &Entry)> = indexes.iter().filter_map(find).collect();
+        let chosen = || chosen.iter();
         let names: usize = chosen().map(|(name, _)| name.len()).sum();
         let mut plain = Vec::with_capacity(indexes.len() * ROW_LENGTH + names);
         chosen().for_each(|(name, entry)| write_row(entry, name, &mut plain));

@@ -71,22 +71,23 @@ impl Gather {
 fn roots(container: &Container, limits: &Limits) -> (BTreeMap<String, RunEntries>, u64) {
     let mut skipped = 0;
     let mut roots: BTreeMap<String, RunEntries> = BTreeMap::new();
+    let mut last: Option<(String, &mut RunEntries)> = None;
     for index in 0..container.entries().len() {
         let name = path::with_slashes(container.name(index));
         let Some(root) = path::root_of_entry(&name) else { continue };
-        let known = roots.contains_key(root);
-        if !known && roots.len() as u64 >= limits.max_epochs {
-            skipped += 1;
-            continue;
+        // Nearly always it is that of the entry before.
+        if last.as_ref().is_none_or(|(last, _)| !last.bytes().eq(root.bytes())) {
+            let fits = roots.contains_key(root) || (roots.len() as u64) < limits.max_epochs;
+            last = if fits {
+                Some((root.to_owned(), roots.entry(root.to_owned()).or_default()))
+            } else {
+                None
+            };
         }
-        if !known {
-            roots.insert(root.to_owned(), RunEntries::default());
-        }
-        let Some(members) = roots.get_mut(root) else { continue };
-        if path::is_manifest(&name, root) {
-            members.manifests.push(index);
-        } else {
-            members.entries.push(index);
+        match &mut last {
+            None => skipped += 1,
+            Some((_, members)) if path::is_manifest(&name, root) => members.manifests.push(index),
+            Some((_, members)) => members.entries.push(index),
         }
     }
     (roots, skipped)

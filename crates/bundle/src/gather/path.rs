@@ -25,7 +25,7 @@ pub(super) fn with_slashes(name: &str) -> Cow<'_, str> {
 
 /// Whether this is the manifest of the run in folder `root`.
 pub(super) fn is_manifest(slashed: &str, root: &str) -> bool {
-    slashed.strip_prefix(root) == Some(MANIFEST)
+    slashed.get(root.len()..) == Some(MANIFEST) && slashed.starts_with(root)
 }
 
 /// The folder around the run that an entry belongs to: empty, or one folder of any name with a

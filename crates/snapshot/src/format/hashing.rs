@@ -2,10 +2,9 @@
 
 use std::io;
 
-use sha2::{Digest, Sha256};
-
 use super::source::{ReadAt, read_up_to};
 use super::{preamble, walk};
+use crate::Digest;
 
 /// Bytes read first where the length of something is unknown. Small, because an input may hold many
 /// small frames.
@@ -19,13 +18,13 @@ pub(super) struct HashingReader<'a> {
     source: &'a dyn ReadAt,
     pub(super) bytes: u64,
     hashed: u64,
-    hasher: Sha256,
+    hasher: Digest,
     chunk: Vec<u8>,
 }
 
 impl<'a> HashingReader<'a> {
     pub(super) fn new(source: &'a dyn ReadAt, bytes: u64) -> Self {
-        Self { source, bytes, hashed: 0, hasher: Sha256::new(), chunk: Vec::new() }
+        Self { source, bytes, hashed: 0, hasher: Digest::default(), chunk: Vec::new() }
     }
 
     /// Reads up to `want` bytes; fewer only at the end of the source.
@@ -84,6 +83,6 @@ impl<'a> HashingReader<'a> {
     /// The digest of the whole source. Reads what was skipped so far.
     pub(super) fn digest(mut self) -> io::Result<String> {
         self.hash_up_to(self.bytes)?;
-        Ok(format!("sha256:{:x}", self.hasher.finalize()))
+        Ok(format!("sha256:{}", self.hasher.finish()))
     }
 }

@@ -132,13 +132,12 @@ impl<'a> Rest<'a> {
     /// Reads a whole number behind its key.
     fn number<const N: usize>(&mut self, key: &[u8; N]) -> Option<u64> {
         let behind = self.0.strip_prefix(key)?;
-        let digits = behind.iter().take_while(|byte| byte.is_ascii_digit()).count();
-        let (digits, rest) = behind.split_at_checked(digits)?;
-        let leading_zero = digits.len() > 1 && digits.starts_with(b"0");
-        let number = digits.iter().filter(|_| !leading_zero).try_fold(0_u64, |sum, digit| {
-            sum.checked_mul(10)?.checked_add(u64::from(digit - b'0'))
-        })?;
-        if digits.is_empty() || leading_zero {
+        let (mut number, mut rest) = (0_u64, behind);
+        while let [digit @ b'0'..=b'9', further @ ..] = rest {
+            (number, rest) =
+                (number.checked_mul(10)?.checked_add(u64::from(digit - b'0'))?, further);
+        }
+        if rest.len() == behind.len() || matches!(behind, [b'0', b'0'..=b'9', ..]) {
             return None;
         }
         self.0 = rest;

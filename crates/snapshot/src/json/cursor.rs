@@ -90,11 +90,8 @@ impl<'a> Cursor<'a> {
     #[inline(always)]
     pub(super) fn pass_written(&mut self, written: &str) -> bool {
         let end = self.at + written.len();
-        let is_next = self
-            .json
-            .as_bytes()
-            .get(self.at..end)
-            .is_some_and(|next| same(next, written.as_bytes()));
+        let Some(next) = self.json.as_bytes().get(self.at..end) else { return false };
+        let is_next = same(next, written.as_bytes());
         if is_next {
             self.at = end;
         }

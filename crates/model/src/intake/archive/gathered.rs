@@ -5,9 +5,8 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_bundle::{Artifact, ArtifactKind, Container, Gather, Reader};
-use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::Limits;
-use sha2::{Digest, Sha256};
+use nats_hindsight_snapshot::{Digest, Endpoint};
 
 use super::epoch::{ArchiveEpoch, Assembled, Recording};
 use super::listed::{NOT_GATHERED, accounts, discovered, not_gathered, peers};
@@ -301,22 +300,26 @@ fn host(url: &str) -> Option<&str> {
 /// checksum of each page, and for tar it is computed.
 fn digest(reader: &mut Reader<'_>, gather: &Gather, start: Timestamp) -> String {
     let container = reader.container();
-    let mut hasher = Sha256::new();
+    let mut hasher = Digest::default();
     hasher.update(start.to_string());
-    for artifact in &gather.artifacts {
-        hasher.update(artifact.kind.as_str());
-        let tags = [&artifact.cluster, &artifact.server, &artifact.account, &artifact.stream];
-        for tag in tags {
-            hasher.update([0]);
-            hasher.update(tag.as_deref().unwrap_or_default());
+    // The digest is slow on a few bytes at a time.
+    let mut bytes = Vec::new();
+    for artifacts in gather.artifacts.chunks(64) {
+        for artifact in artifacts {
+            bytes.extend(artifact.kind.as_str().as_bytes());
+            for tag in [&artifact.cluster, &artifact.server, &artifact.account, &artifact.stream] {
+                bytes.push(0);
+                bytes.extend(tag.as_deref().unwrap_or_default().as_bytes());
+            }
+            for page in &artifact.pages {
+                let Some(entry) = container.entries().get(*page) else { continue };
+                bytes.extend(entry.length.to_be_bytes());
+                bytes.extend(reader.checksum(*page).unwrap_or_default().to_be_bytes());
+            }
         }
-        for page in &artifact.pages {
-            let Some(entry) = container.entries().get(*page) else { continue };
-            hasher.update(entry.length.to_be_bytes());
-            hasher.update(reader.checksum(*page).unwrap_or_default().to_be_bytes());
-        }
+        hasher.update(bytes.drain(..));
     }
-    format!("{:x}", hasher.finalize())
+    hasher.finish()
 }
 
 fn problems(

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::thread;
 
 use nats_hindsight_bundle::{Container, Reader};
+use nats_hindsight_snapshot::Digest;
 use nats_hindsight_snapshot::format::source::read_up_to;
 use nats_hindsight_snapshot::format::{Limits, ReadAt};
-use sha2::{Digest, Sha256};
 
 use super::epoch::Assembled;
 use super::gathered;
@@ -135,11 +135,11 @@ pub(in crate::intake) fn open_text(
 
 /// Digest and number of the bytes of an input.
 fn digest(source: &dyn ReadAt) -> io::Result<(String, u64)> {
-    let (mut hasher, mut chunk, mut at) = (Sha256::new(), Vec::new(), 0_u64);
+    let (mut hasher, mut chunk, mut at) = (Digest::default(), Vec::new(), 0_u64);
     loop {
         read_up_to(source, at, CHUNK, &mut chunk)?;
         if chunk.is_empty() {
-            return Ok((format!("sha256:{:x}", hasher.finalize()), at));
+            return Ok((format!("sha256:{}", hasher.finish()), at));
         }
         hasher.update(&chunk);
         at += chunk.len() as u64;

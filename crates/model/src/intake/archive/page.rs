@@ -156,7 +156,7 @@ impl<'a> Page<'a> {
         } else {
             wrap(sender, body)
         };
-        Ok(Cow::Owned(wrapped.into_bytes()))
+        Ok(Cow::Owned(wrapped))
     }
 
     /// Whether it is an account as INFO tells it, which `nats audit gather` asks for. ACCOUNTZ has the same

@@ -23,7 +23,7 @@ const STRETCH: u64 = 256 << 10;
 
 /// Stretches for each thread that are read before their replies are returned. What was decoded of
 /// them is held until then.
-const PER_THREAD: usize = 16;
+const PER_THREAD: usize = 32;
 
 /// The decoded values of a page.
 type ReadPage<T> = Result<(Detail, Vec<T>), PageError>;

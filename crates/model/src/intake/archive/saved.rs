@@ -8,9 +8,8 @@ use std::sync::Arc;
 
 use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_bundle::document::saved;
-use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::Limits;
-use sha2::{Digest, Sha256};
+use nats_hindsight_snapshot::{Digest, Endpoint};
 
 use super::epoch::{ArchiveEpoch, Assembled, Recording};
 use super::page::PageKind;
@@ -119,7 +118,7 @@ fn assemble(replies: &[&SavedReply]) -> Option<Assembled> {
         expected.add_server(id, sender.jetstream);
     }
     let mut pages = PagesBuilder::default();
-    let mut hasher = Sha256::new();
+    let mut hasher = Digest::default();
     for reply in replies {
         hasher.update(reply.endpoint.as_str());
         hasher.update(&reply.body);
@@ -135,7 +134,7 @@ fn assemble(replies: &[&SavedReply]) -> Option<Assembled> {
         end: replies.iter().filter_map(|reply| reply.time).max().unwrap_or(start),
         interrupted: false,
         asked: expected.asked(),
-        digest: format!("{:x}", hasher.finalize()),
+        digest: hasher.finish(),
     };
     let epoch = ArchiveEpoch {
         input: Arc::clone(&first.input),

@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::FrameAt;
 use nats_hindsight_snapshot::lines::{EndLine, EpochLine, FrameLine};
-use sha2::{Digest, Sha256};
+use nats_hindsight_snapshot::{Digest, Endpoint};
 
 use super::ends::{Ends, gaps, header_of_frame};
 use super::frames::{FrameReader, FrameRef, SnapshotFiles};
@@ -107,7 +106,7 @@ impl EpochFrames {
             return;
         };
         let mut rank = |at: &FrameRef| {
-            let digest = reader.stored(at).map(Sha256::digest).ok();
+            let digest = reader.stored(at).map(Digest::of).ok();
             // A frame that cannot be read comes last.
             (digest.is_none(), digest, at.endpoint.clone())
         };

@@ -5,11 +5,10 @@ use std::io::Write;
 use std::sync::Arc;
 use std::{io, iter, vec};
 
-use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Line, Reply, preamble_of};
 use nats_hindsight_snapshot::lines::{EpochLine, FrameLine};
+use nats_hindsight_snapshot::{Digest, Endpoint};
 use rayon::prelude::*;
-use sha2::{Digest, Sha256};
 
 use super::dropped::{Dropped, belongs};
 use super::frames::{FrameReader, FrameRef, SnapshotFiles};
@@ -97,11 +96,11 @@ impl SnapshotEpoch {
     /// The digest of the stored frames in their order.
     pub(super) fn digest(&self) -> io::Result<String> {
         let mut reader = FrameReader::new(&self.files);
-        let mut hasher = Sha256::new();
+        let mut hasher = Digest::default();
         for at in &self.frames {
             hasher.update(reader.stored(at)?);
         }
-        Ok(format!("sha256:{:x}", hasher.finalize()))
+        Ok(format!("sha256:{}", hasher.finish()))
     }
 }
 

@@ -3,6 +3,7 @@
 //! Of ten thousand streams nearly all get the same verdicts. Such subjects share one history, until one of them has
 //! another verdict. A history with a finding is never shared.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::intervals::Intervals;
@@ -21,6 +22,8 @@ type History = Option<Arc<Intervals>>;
 #[derive(Default)]
 pub(super) struct BySubject {
     pages: Vec<Vec<History>>,
+    /// The subjects that were given a history of their own.
+    own: BTreeSet<Number>,
     /// What shared histories became in this epoch, and by which verdict.
     steps: Vec<(History, &'static str, Arc<Intervals>)>,
 }
@@ -39,6 +42,7 @@ fn history(pages: &mut Vec<Vec<History>>, number: Number) -> &mut History {
 impl BySubject {
     /// Those of a subject, which may be new, for it alone.
     pub(super) fn own(&mut self, number: Number) -> &mut Intervals {
+        self.own.insert(number);
         Arc::make_mut(history(&mut self.pages, number).get_or_insert_default())
     }
 
@@ -83,6 +87,7 @@ impl BySubject {
 
     /// Forgets a subject, and returns what was known of it.
     pub(super) fn remove(&mut self, number: Number) -> Intervals {
+        self.own.remove(&number);
         history(&mut self.pages, number).take().map(Arc::unwrap_or_clone).unwrap_or_default()
     }
 
@@ -91,6 +96,11 @@ impl BySubject {
         let pages = self.pages.iter().enumerate();
         let all = pages.flat_map(|(at, page)| (at * PAGE..).zip(page));
         all.filter_map(|(number, history)| Some((number, history.as_deref()?)))
+    }
+
+    /// The subjects of whose findings something is true. It does not look at the many that never had one.
+    pub(super) fn with_findings(&self, is_wanted: &dyn Fn(&Intervals) -> bool) -> Vec<Number> {
+        self.own.iter().copied().filter(|number| self.get(*number).is_some_and(is_wanted)).collect()
     }
 
     /// The subjects of which something is true.

@@ -157,13 +157,15 @@ impl<'a> Fold<'a> {
         if let Some(reason) = others.or(lost) {
             // A server that stood for what it may have hides nothing once it has left.
             let stands_in = self.checks[check].kinds().len() > 1 && lost.is_none();
-            self.add_unknowns(check, epoch, reason, |subject, of| {
-                of.may_exist_in(epoch) && !(stands_in && matches!(subject, Subject::Server { .. }))
-            });
+            let is_server = |number| matches!(self.numbers.subject(number), Subject::Server { .. });
+            let hidden = self.intervals[check]
+                .those(&|number, of| of.may_exist_in(epoch) && !(stands_in && is_server(number)));
+            self.add_unknowns(check, epoch, reason, &hidden);
         }
         // An open finding does not end because the check gave no verdict on its subject.
-        let was_left_out = |_: &Subject, of: &Intervals| of.is_open() && !of.is_judged_in(epoch);
-        self.add_unknowns(check, epoch, Reason::NotSeen, was_left_out);
+        let open =
+            self.intervals[check].with_findings(&|of| of.is_open() && !of.is_judged_in(epoch));
+        self.add_unknowns(check, epoch, Reason::NotSeen, &open);
     }
 
     /// A finding that the configuration accepts is an exception. Others stay findings.
@@ -186,14 +188,14 @@ impl<'a> Fold<'a> {
 
     /// No verdict of a check counts in this epoch, for a reason that is true of all its subjects.
     pub(super) fn not_judged(&mut self, check: usize, epoch: usize, reason: Reason) {
-        self.add_unknowns(check, epoch, reason, |_, _| true);
+        self.add_unknowns(check, epoch, reason, &self.intervals[check].those(&|_, _| true));
     }
 
     /// Nothing was recorded between two epochs for unusually long.
     pub(super) fn not_recorded(&mut self, from: usize, to: usize, ms: i64) {
         self.pauses.push(Pause { after: from, before: to, ms });
         for intervals in &mut self.intervals {
-            for number in intervals.those(&|_, of| of.is_open()) {
+            for number in intervals.with_findings(&Intervals::is_open) {
                 intervals.own(number).add_gap(from, to, NOT_RECORDED);
             }
         }
@@ -213,20 +215,13 @@ impl<'a> Fold<'a> {
         });
     }
 
-    fn add_unknowns(
-        &mut self,
-        check: usize,
-        epoch: usize,
-        reason: Reason,
-        applies: impl Fn(&Subject, &Intervals) -> bool,
-    ) {
+    fn add_unknowns(&mut self, check: usize, epoch: usize, reason: Reason, subjects: &[Number]) {
         let intervals = &mut self.intervals[check];
-        let subjects = intervals.those(&|number, of| applies(self.numbers.subject(number), of));
-        for number in &subjects {
+        for number in subjects {
             intervals.step(*number, UNKNOWN, |of| of.not_judged(epoch, reason));
         }
         if !subjects.is_empty() {
-            self.count(check, epoch, &subjects, &Plain::Unknown(reason).into());
+            self.count(check, epoch, subjects, &Plain::Unknown(reason).into());
         }
     }
 

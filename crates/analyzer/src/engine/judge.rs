@@ -76,7 +76,7 @@ impl Job<'_> {
         // Freeing these takes a while, so another thread does it while the report is made.
         let states = timeline.take_states();
         self.pool.spawn(move || drop((cache, states)));
-        judged.map(|()| timeline.finish(epochs))
+        judged.map(|()| timeline.finish(epochs, self.pool))
     }
 
     /// How many epochs are observed ahead: for each thread one in the making and one that waits. More

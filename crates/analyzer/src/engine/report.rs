@@ -4,10 +4,12 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use nats_hindsight_model::order::Order as _;
+use rayon::ThreadPool;
 use smol_str::SmolStr;
 
 use super::findings::{Epochs, findings};
 use super::fold::Fold;
+use super::intervals::Intervals;
 use super::overview;
 use super::range::Range;
 use super::unknowns::MAX_SUBJECTS;
@@ -21,6 +23,7 @@ impl Fold<'_> {
         system: String,
         epochs: Vec<EpochRow>,
         coverage: Vec<CoverageRow>,
+        pool: &ThreadPool,
     ) -> SystemReport {
         for (totals, intervals) in self.totals.iter_mut().zip(&self.intervals) {
             totals.subjects = intervals.iter().count();
@@ -42,6 +45,9 @@ impl Fold<'_> {
             coverage,
             epochs,
         };
+        // Freeing these takes a while.
+        let rest = (self.numbers, self.intervals, self.unknowns);
+        pool.spawn(move || drop(rest));
         show_names(&mut report, &self.names);
         overview::complete(&mut report);
         report
@@ -52,8 +58,7 @@ impl Fold<'_> {
         let epochs = Epochs { count: epochs.len(), uuid: &uuid };
         let mut all: Vec<Finding> = Vec::new();
         for (intervals, check) in self.intervals.iter_mut().zip(&*self.checks) {
-            // Most subjects never had a finding.
-            for number in intervals.those(&|_, of| of.has_any()) {
+            for number in intervals.with_findings(&Intervals::has_any) {
                 let subject = self.numbers.subject(number);
                 let findings = findings(intervals.remove(number), check, subject, &epochs);
                 all.extend(findings.into_iter().filter(|finding| range.touches(finding)));

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use nats_hindsight_model::clocks::Clocks;
 use nats_hindsight_model::intake;
+use rayon::ThreadPool;
 use rayon::prelude::*;
 
 use super::coverage::Coverage;
@@ -167,12 +168,12 @@ impl<'a> Timeline<'a> {
     }
 
     /// The report on these epochs, which are all that were judged.
-    pub(super) fn finish(mut self, epochs: Vec<EpochRow>) -> Judged {
+    pub(super) fn finish(mut self, epochs: Vec<EpochRow>, pool: &ThreadPool) -> Judged {
         let mut verdicts = self.fold.take_log();
         for row in &mut verdicts {
             row.system.clone_from(&self.label);
         }
-        let report = self.fold.into_report(self.label, epochs, self.coverage.rows());
+        let report = self.fold.into_report(self.label, epochs, self.coverage.rows(), pool);
         Judged { report, problems: self.problems, verdicts }
     }
 }

@@ -1,6 +1,8 @@
-//! Instances in the order of their ids.
+//! Instances or servers in the order of their ids.
 
 use smol_str::SmolStr;
+
+use crate::order::Order as _;
 
 /// Values by id, in a sorted list. Each epoch makes them anew for thousands of instances, and checks mostly go
 /// through all of them. A tree is slower at both.
@@ -48,6 +50,19 @@ impl<T> ById<T> {
     /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+}
+
+/// Of several values of one id the last one counts, as in a map.
+impl<T> FromIterator<(SmolStr, T)> for ById<T> {
+    fn from_iter<I: IntoIterator<Item = (SmolStr, T)>>(all: I) -> Self {
+        let mut all: Vec<_> = all.into_iter().collect();
+        if !all.is_sorted_by(|(one, _), (next, _)| one < next) {
+            all.reverse();
+            all.order_by(|(one, _), (other, _)| one.cmp(other));
+            all.dedup_by(|(later, _), (first, _)| later == first);
+        }
+        Self(all)
     }
 }
 

@@ -3,6 +3,7 @@
 
 mod replies;
 mod requests;
+mod totals;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -18,6 +19,7 @@ use crate::epoch::{ConnectionRecord, Owners, ServedEndpoint, Tables};
 use crate::expected::Expected;
 use crate::order::Order as _;
 pub use requests::Request;
+pub use totals::Totals;
 
 /// Account id and service name.
 pub type ServiceKey = (SmolStr, SmolStr);
@@ -63,6 +65,8 @@ pub struct Roster {
 pub struct Service {
     /// Instances by id.
     pub instances: ById<Instance>,
+    /// All of them together.
+    pub totals: Totals,
     /// Requests to it by name, in order.
     pub requests: Vec<Request>,
     /// Whether it could not be asked by name, because its name cannot be part of a subject.
@@ -144,6 +148,9 @@ impl Roster {
         roster.add_requests(tables);
         roster.add_leafs(tables);
         roster.add_closed_connections(tables);
+        for service in roster.services.values_mut() {
+            service.totals = Totals::of(&service.instances.0);
+        }
         roster.expected = Arc::clone(&tables.header().expects);
         roster
     }
@@ -226,7 +233,9 @@ impl Roster {
     fn remove_imported(&mut self) {
         // An instance that a row lists in its own account is not imported, so few ids need a look.
         // Without any rows, nothing shows which account an id belongs to.
-        let listed = self.services.values().any(Service::listed);
+        let is_listed = |instance: &Instance| instance.connection.is_some();
+        let listed =
+            self.services.values().any(|service| service.instances.values().any(is_listed));
         let mut unlisted: BTreeSet<(&SmolStr, &SmolStr)> = BTreeSet::new();
         for ((_, name), service) in self.services.iter().filter(|_| listed) {
             let without = service.instances.iter().filter(|(_, i)| i.connection.is_none());
@@ -324,6 +333,6 @@ impl Service {
 
     /// Whether a Client row lists it.
     pub fn listed(&self) -> bool {
-        self.instances.values().any(|instance| instance.connection.is_some())
+        !self.totals.servers.is_empty()
     }
 }

@@ -78,6 +78,12 @@ impl<'a> View<'a> {
         Self { tables: self.tables.with_settings(settings), ..self }
     }
 
+    /// The part of it that is of some endpoints. Checks that differ in others share its joins.
+    #[must_use]
+    pub fn only(&self, endpoints: &[Endpoint]) -> Self {
+        Self { tables: self.tables.only(Endpoints::of(endpoints)), ..*self }
+    }
+
     /// The servers.
     pub fn census(&self) -> Arc<TrackedCensus> {
         // A census reads no replies of services.

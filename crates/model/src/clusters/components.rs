@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use smol_str::SmolStr;
 
-use crate::census::Census;
+use crate::census::{Census, Server};
 use crate::epoch::PeerRecord;
 use crate::order::Order as _;
 
@@ -25,11 +25,14 @@ pub(super) struct Component<'a> {
     pub(super) doubts: Vec<(SmolStr, String)>,
 }
 
-/// The components of an epoch, sorted by name, then size (the largest first), then lowest id.
-pub(super) fn find(census: &Census) -> Vec<Component<'_>> {
+/// The components of some servers, sorted by name, then size (the largest first), then lowest id.
+pub(super) fn find<'a>(
+    census: &'a Census,
+    is_wanted: &dyn Fn(&Server) -> bool,
+) -> Vec<Component<'a>> {
     let mut groups: BTreeMap<&SmolStr, Vec<&SmolStr>> = BTreeMap::new();
     let mut all = Vec::new();
-    for (id, server) in &census.servers {
+    for (id, server) in census.servers.iter().filter(|(_, server)| is_wanted(server)) {
         if let Some(cluster) = &server.cluster {
             groups.entry(cluster).or_default().push(id);
         } else {

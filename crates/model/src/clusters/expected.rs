@@ -1,6 +1,7 @@
 //! Members that the header expects, from epochs that are not part of the analysis.
 
 use jiff::Timestamp;
+use smol_str::SmolStr;
 
 use super::components::Component;
 use super::remembered::{Member, RememberedCluster};
@@ -83,6 +84,14 @@ fn is_unnamed(expected: &ExpectedServer) -> bool {
     expected.name.is_empty() || expected.name == expected.id
 }
 
+fn own_name(expected: &ExpectedServer) -> &SmolStr {
+    if is_unnamed(expected) { &expected.id } else { &expected.name }
+}
+
+pub(super) fn cluster_name(expected: &ExpectedServer) -> &SmolStr {
+    expected.cluster.as_ref().unwrap_or_else(|| own_name(expected))
+}
+
 /// The cluster whose peers list a server, else the first with the name of its cluster, else a new
 /// one.
 fn cluster_of(
@@ -96,8 +105,7 @@ fn cluster_of(
         .zip(components)
         .find(|(_, component)| component.ids.contains(&expected.id))
         .map(|(index, _)| *index);
-    let own = if is_unnamed(expected) { &expected.id } else { &expected.name };
-    let name = expected.cluster.as_ref().unwrap_or(own);
+    let name = cluster_name(expected);
     let same_name = listing.or_else(|| known.iter().position(|cluster| cluster.name == *name));
     same_name.unwrap_or_else(|| {
         known.push(RememberedCluster::named(name));
@@ -107,9 +115,9 @@ fn cluster_of(
 
 impl RememberedCluster {
     fn add_expected(&mut self, expected: &ExpectedServer) {
-        let name = if is_unnamed(expected) { &expected.id } else { &expected.name };
+        let name = own_name(expected);
         let seat = self.seat_of(&expected.id, name);
-        let member = self.members.entry(seat.clone()).or_insert_with(|| Member {
+        let member = self.members_mut().entry(seat.clone()).or_insert_with(|| Member {
             seat,
             name: name.clone(),
             ..Member::default()

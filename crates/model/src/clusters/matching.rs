@@ -21,7 +21,7 @@ pub(super) fn assign(
     problems: &mut Vec<(&'static str, String)>,
 ) -> Vec<usize> {
     let mut named = Named::default();
-    for (at, cluster) in known.iter().enumerate() {
+    for (at, cluster) in known.iter().enumerate().filter(|(_, known)| known.last.is_none()) {
         named.entry(cluster.name.clone()).or_default().push(at);
     }
     let mut to: Vec<Option<usize>> =

@@ -9,11 +9,15 @@ mod expected;
 mod matching;
 mod membership;
 mod remembered;
+mod steady;
+#[cfg(test)]
+mod tests;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::ops::Deref;
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
+use foldhash::fast::RandomState;
 use jiff::Timestamp;
 use smol_str::SmolStr;
 
@@ -82,14 +86,33 @@ impl Default for ClusterTracker {
 /// The clusters of one epoch.
 #[derive(Debug, Default)]
 pub struct Clusters {
-    /// Every known cluster, in the order in which they first appeared.
-    pub all: Vec<Cluster>,
+    /// Every known cluster, in the order in which they first appeared. One in which no seat changed may be the
+    /// very same as in the epoch before.
+    pub all: Vec<Arc<Cluster>>,
     /// Problems, as (kind, text).
     pub problems: Vec<(&'static str, String)>,
+    /// The place of its cluster and the seat of each server that answered, by id.
+    places: OnceLock<HashMap<SmolStr, (usize, SmolStr), RandomState>>,
+}
+
+impl Clusters {
+    /// The first cluster in which a server answered, and its seat there.
+    pub(crate) fn seat_of(&self, id: &str) -> Option<(&Cluster, &SmolStr)> {
+        let places = self.places.get_or_init(|| {
+            let mut places = HashMap::default();
+            for (at, cluster) in self.all.iter().enumerate().rev() {
+                places.extend(
+                    cluster.seats.iter().map(|(id, seat)| (id.clone(), (at, seat.clone()))),
+                );
+            }
+            places
+        });
+        places.get(id).map(|(at, seat)| (&*self.all[*at], seat))
+    }
 }
 
 /// One cluster in one epoch.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Cluster {
     /// Name; from the second cluster of that name on with a number.
     pub key: SmolStr,
@@ -141,7 +164,16 @@ impl ClusterTracker {
 
 impl State {
     fn next_epoch(&mut self, census: &Census, time: Timestamp) -> Clusters {
-        let components = components::find(census);
+        let steady = steady::find(&self.known, census);
+        let kept = self.known.iter().zip(&steady).filter(|(_, is_steady)| **is_steady);
+        let kept: HashSet<_, RandomState> = kept.map(|(known, _)| &known.name).collect();
+        let components =
+            components::find(census, &|server| !kept.contains(steady::cluster_name(server)));
+        for (known, is_steady) in self.known.iter_mut().zip(steady) {
+            if !is_steady {
+                known.unsettle();
+            }
+        }
         let mut clusters = Clusters::default();
         let assigned = matching::assign(&mut self.known, &components, &mut clusters.problems);
         let first = self.followed.is_none();
@@ -162,11 +194,11 @@ impl State {
     /// renamed.
     fn find_renamed(&mut self, census: &Census, clusters: &mut Clusters) {
         for (index, seat, to) in moves(census, clusters) {
-            let cluster = &mut clusters.all[index];
+            let cluster = Arc::make_mut(&mut clusters.all[index]);
             let member = cluster.silent.remove(&seat).or_else(|| cluster.departed.remove(&seat));
             if let Some(member) = member {
                 cluster.moved.insert(seat.clone(), member);
-                self.known[index].members.remove(&seat);
+                self.known[index].members_mut().remove(&seat);
             }
             let empty = cluster.answered.is_empty() && cluster.silent.is_empty();
             if empty && cluster.departed.is_empty() {

@@ -1,12 +1,13 @@
 //! A cluster and its members, as the tracker remembers them from earlier epochs.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use smol_str::{SmolStr, format_smolstr};
 
 use super::components::Component;
-use super::{Cluster, membership};
+use super::{Cluster, membership, steady};
 use crate::census::{Census, Server};
 use crate::order::IntoMap as _;
 
@@ -18,7 +19,11 @@ pub(super) struct RememberedCluster {
     /// Cluster name.
     pub(super) name: SmolStr,
     /// Servers that were members, by seat.
-    pub(super) members: BTreeMap<SmolStr, Member>,
+    pub(super) members: Arc<BTreeMap<SmolStr, Member>>,
+    /// The cluster of the last epoch, for as long as it is [`steady`].
+    pub(super) last: Option<Arc<Cluster>>,
+    /// When all members last answered, if that is later than they say themselves.
+    all_seen: Option<Timestamp>,
 }
 
 /// A member of a cluster, as the tracker remembers it.
@@ -44,7 +49,19 @@ pub struct Member {
 
 impl RememberedCluster {
     pub(super) fn named(name: &str) -> Self {
-        Self { key: name.into(), name: name.into(), members: BTreeMap::new() }
+        Self { key: name.into(), name: name.into(), ..Self::default() }
+    }
+
+    pub(super) fn members_mut(&mut self) -> &mut BTreeMap<SmolStr, Member> {
+        Arc::make_mut(&mut self.members)
+    }
+
+    /// Something changed, so the cluster has to be put together again.
+    pub(super) fn unsettle(&mut self) {
+        self.last = None;
+        if let Some(time) = self.all_seen.take() {
+            self.members_mut().values_mut().for_each(|member| member.last_seen = Some(time));
+        }
     }
 
     /// Updates the members from the components of this cluster, and returns the cluster of the
@@ -55,7 +72,11 @@ impl RememberedCluster {
         components: &[&Component<'_>],
         time: Timestamp,
         first: bool,
-    ) -> Cluster {
+    ) -> Arc<Cluster> {
+        if let Some(last) = &self.last {
+            self.all_seen = Some(time);
+            return Arc::clone(last);
+        }
         let mut cluster = Cluster { key: self.key.clone(), ..Cluster::default() };
         for component in components {
             cluster.answered.extend(component.answered.iter().copied().cloned());
@@ -66,6 +87,8 @@ impl RememberedCluster {
         self.assign_seats(census, &mut cluster, time, first);
         self.add_missing(census, &mut cluster, components);
         membership::judge(census, &mut cluster);
+        let cluster = Arc::new(cluster);
+        self.last = steady::is_settled(&cluster).then(|| Arc::clone(&cluster));
         cluster
     }
 
@@ -98,10 +121,10 @@ impl RememberedCluster {
             }
             // The seat of a server without a name was its id until its address was known.
             if seat != *id {
-                self.members.remove(id);
+                self.members_mut().remove(id);
             }
             let member = self
-                .members
+                .members_mut()
                 .entry(seat)
                 .or_insert_with_key(|seat| Member { seat: seat.clone(), ..Member::default() });
             member.update(server, duplicate, time);
@@ -120,7 +143,7 @@ impl RememberedCluster {
             if present.contains(&seat) {
                 continue;
             }
-            let member = self.members.entry(seat.clone()).or_insert_with(|| Member {
+            let member = self.members_mut().entry(seat.clone()).or_insert_with(|| Member {
                 seat: seat.clone(),
                 name: seat.clone(),
                 ..Member::default()
@@ -131,10 +154,10 @@ impl RememberedCluster {
         }
         // If two servers share a name, the second one is forgotten as soon as it is missing. Its
         // next process would have another seat, so it would look lost forever.
-        self.members.retain(|seat, member| {
+        self.members_mut().retain(|seat, member| {
             !member.duplicate || present.contains(seat) || cluster.silent.contains_key(seat)
         });
-        for (seat, member) in &self.members {
+        for (seat, member) in self.members.iter() {
             if present.contains(seat) || cluster.silent.contains_key(seat) {
                 continue;
             }
@@ -183,25 +206,22 @@ impl RememberedCluster {
 }
 
 impl Member {
-    /// Updates the member from a server that answered. Most fields do not change between epochs,
-    /// and are not copied then.
+    /// Updates the member from a server that answered.
     fn update(&mut self, server: &Server, duplicate: bool, time: Timestamp) {
-        let set = |old: &mut SmolStr, new: &SmolStr| {
-            if old != new {
-                old.clone_from(new);
-            }
-        };
-        let set_option = |old: &mut Option<SmolStr>, new: Option<&SmolStr>| {
-            if old.as_ref() != new {
-                *old = new.cloned();
-            }
-        };
-        set(&mut self.name, &server.name);
-        set(&mut self.id, &server.id);
-        set_option(&mut self.version, server.version.as_ref().map(|version| &version.value));
-        set_option(&mut self.url, server.url.as_ref());
-        set_option(&mut self.address, server.address.as_ref());
+        self.name.clone_from(&server.name);
+        self.id.clone_from(&server.id);
+        self.version = server.version.as_ref().map(|version| version.value.clone());
+        self.url.clone_from(&server.url);
+        self.address.clone_from(&server.address);
         self.last_seen = Some(time);
         self.duplicate = duplicate;
+    }
+
+    /// Whether its process tells the same as before.
+    pub(super) fn is_as(&self, server: &Server) -> bool {
+        let Self { seat, name, version, url, address, id: _, last_seen: _, duplicate: _ } = self;
+        server.seat() == Some(seat)
+            && (name, url, address) == (&server.name, &server.url, &server.address)
+            && version.as_ref() == server.version.as_ref().map(|version| &version.value)
     }
 }

@@ -47,6 +47,11 @@ impl<'a> Tables<'a> {
         Self { settings, ..self }
     }
 
+    /// The part of them that is of some endpoints.
+    pub(crate) fn only(self, endpoints: Endpoints) -> Self {
+        Self { declares: self.declares.and(endpoints), ..self }
+    }
+
     /// The endpoints that the epoch has and that `declares` admits. Checks with the same ones see the same
     /// tables.
     pub(crate) fn visible(&self) -> Endpoints {

@@ -11,7 +11,6 @@ use crate::by_id::ById;
 use crate::clusters::Clusters;
 use crate::events::{Disconnect, Events, Recorded};
 use crate::expected::ExpectedService;
-use crate::order::IntoMap as _;
 use crate::roster::{Instance, Service, ServiceKey};
 
 /// A service in the last epoch in which it had instances.
@@ -24,7 +23,7 @@ pub struct LastGood {
     /// Its instances, by id.
     pub instances: ById<LastInstance>,
     /// Servers that held their connections, by id.
-    pub holders: BTreeMap<SmolStr, Holder>,
+    pub holders: ById<Holder>,
     /// Whether Client rows listed it.
     pub listed: bool,
     /// Leaf connections that listed it: (server, leaf name).
@@ -32,7 +31,7 @@ pub struct LastGood {
     /// Requests and errors since the start of its instances, summed over those that report them.
     pub served: Option<(u64, u64)>,
     /// Subjects its endpoints served.
-    pub subjects: BTreeSet<SmolStr>,
+    pub subjects: Arc<BTreeSet<SmolStr>>,
     /// Whether some of its instances were new in that epoch.
     pub new_instances: bool,
     /// How the connections of its instances ended, by instance id, as far as events report it.
@@ -85,59 +84,47 @@ impl LastGood {
             });
             (id.clone(), holder)
         };
-        let ids: BTreeSet<&SmolStr> = expected.instances.iter().collect();
         Self {
             time: Some(last_seen),
-            instances: ById(
-                ids.into_iter().map(|id| (id.clone(), LastInstance::default())).collect(),
-            ),
-            holders: expected.servers.iter().map(holder).into_map(),
+            instances: expected
+                .instances
+                .iter()
+                .map(|id| (id.clone(), LastInstance::default()))
+                .collect(),
+            holders: expected.servers.iter().map(holder).collect(),
             listed: !expected.servers.is_empty(),
             ..Self::default()
         }
     }
 
-    /// The service in the next epoch with instances, without index and start of that epoch.
-    fn updated(
-        mut self,
+    /// Takes the next epoch with instances, but for its index and its start.
+    fn update(
+        &mut self,
         key: &ServiceKey,
         service: &Service,
         facts: &ServiceFacts,
         clusters: &Clusters,
-    ) -> Self {
-        let holders = holders(service, &self, facts, clusters);
+    ) {
         let leafs = leafs(key, service, facts);
-        let has_new = update_instances(&mut self.instances, service);
         // Without a list of connections in this epoch, those of an earlier one still help.
-        let (holders, leafs, listed) = if service.listed() || !leafs.is_empty() {
-            (holders, leafs, service.listed())
-        } else {
-            (self.holders, self.leafs, self.listed)
-        };
-        Self {
-            epoch: None,
-            time: None,
-            new_instances: has_new && self.epoch.is_some(),
-            instances: self.instances,
-            holders,
-            listed,
-            leafs,
-            served: served(service.instances.values()),
-            subjects: subjects(service.instances.values()).unwrap_or(self.subjects),
-            ends: BTreeMap::new(),
+        if service.listed() || !leafs.is_empty() {
+            self.holders = holders(service, self, facts, clusters);
+            (self.leafs, self.listed) = (leafs, service.listed());
         }
+        self.new_instances = update_instances(&mut self.instances, service) && self.epoch.is_some();
+        self.served = service.totals.served;
+        if let Some(subjects) = &service.totals.subjects {
+            self.subjects = Arc::clone(subjects);
+        }
+        self.ends.clear();
     }
 }
 
 /// A server that answers, with its cluster and seat.
 fn holder(id: &str, facts: &ServiceFacts, clusters: &Clusters) -> Option<Holder> {
     let server = facts.census.servers.get(id)?;
-    let cluster = clusters.all.iter().find(|cluster| cluster.seats.contains_key(id))?;
-    Some(Holder {
-        cluster: cluster.key.clone(),
-        seat: cluster.seats.get(id)?.clone(),
-        name: server.name.clone(),
-    })
+    let (cluster, seat) = clusters.seat_of(id)?;
+    Some(Holder { cluster: cluster.key.clone(), seat: seat.clone(), name: server.name.clone() })
 }
 
 /// The servers that hold the connections of a service's instances.
@@ -146,10 +133,8 @@ fn holders(
     before: &LastGood,
     facts: &ServiceFacts,
     clusters: &Clusters,
-) -> BTreeMap<SmolStr, Holder> {
-    let connected = service.instances.values().filter_map(|instance| instance.connection.as_ref());
-    let mut servers = BTreeSet::new();
-    let servers = connected.map(|connection| &connection.server).filter(|id| servers.insert(*id));
+) -> ById<Holder> {
+    let servers = service.totals.servers.iter();
     let listed = servers.filter_map(|id| Some((id.clone(), holder(id, facts, clusters)?)));
     // An instance that answers but is on no list has most likely not moved: a list is missing.
     let unlisted = service.instances.iter().filter(|(_, now)| now.connection.is_none());
@@ -159,7 +144,7 @@ fn holders(
         let holder = before.holders.get(&server)?.clone();
         Some((server, holder))
     });
-    listed.chain(unmoved).into_map()
+    listed.chain(unmoved).collect()
 }
 
 /// Leaf connections that show instances which no Client row lists. A leaf connection lists every
@@ -215,9 +200,8 @@ impl RememberedService {
             Presence::Unknown(_) => return,
         }
         let Some(service) = facts.roster.services.get(key) else { return };
-        let before = std::mem::take(&mut self.last_good);
-        let now = before.updated(key, service, facts, clusters);
-        self.last_good = LastGood { epoch: Some(epoch), time: Some(time), ..now };
+        self.last_good.update(key, service, facts, clusters);
+        (self.last_good.epoch, self.last_good.time) = (Some(epoch), Some(time));
     }
 
     /// Remembers how the connections of its last instances ended. A server that leaves ends all its
@@ -257,23 +241,4 @@ impl LastInstance {
         self.connection = connection.name.clone().or(self.connection.take());
         self.age_ms = connection.uptime_ms.or(self.age_ms);
     }
-}
-
-fn served<'a>(instances: impl Iterator<Item = &'a Instance>) -> Option<(u64, u64)> {
-    let all: Vec<(u64, u64)> = instances.filter_map(|instance| instance.served).collect();
-    let sum = |number: fn(&(u64, u64)) -> u64| all.iter().map(number).fold(0, u64::saturating_add);
-    (!all.is_empty()).then(|| (sum(|s| s.0), sum(|s| s.1)))
-}
-
-fn subjects<'a>(instances: impl Iterator<Item = &'a Instance>) -> Option<BTreeSet<SmolStr>> {
-    let mut lists: Vec<_> = instances.filter_map(|instance| instance.announces.as_ref()).collect();
-    // Most instances of a service announce the same endpoints.
-    lists.dedup_by(|next, first| Arc::ptr_eq(next, first));
-    (!lists.is_empty()).then(|| {
-        lists
-            .into_iter()
-            .flat_map(|all| all.iter())
-            .map(|endpoint| endpoint.subject.clone())
-            .collect()
-    })
 }

@@ -11,7 +11,7 @@ use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{
     ClosedConnection, ClosedPage, Connection, ConnectionPage,
 };
-use nats_hindsight_model::rows::{Missing, Row, Table};
+use nats_hindsight_model::rows::{KeptRow, Missing, Row, Table};
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
@@ -44,7 +44,8 @@ pub(in crate::checks) fn open_connections<T>(
     }
     let accounts: BTreeMap<&str, &[SmolStr]> =
         view.accountz().iter().map(|told| (told.server.as_str(), &*told.accounts)).into_map();
-    let pages = pages::<ConnectionPage>(view);
+    let connz = view.only(&[Endpoint::CONNZ]);
+    let clients = connz.shared(|| OpenClients::of(&connz));
     servers(view, &Endpoint::CONNZ, |id, name| {
         let lists = by_server.get(id).map_or(&[][..], Vec::as_slice);
         match Extent::of(lists, accounts.get(id).copied().unwrap_or_default()) {
@@ -53,9 +54,25 @@ pub(in crate::checks) fn open_connections<T>(
             Extent::Incomplete => return Some(Err(Reason::ConnectionsIncomplete)),
             Extent::Nothing => return None,
         }
-        let clients = each_once(clients(pages.get(id)?, name));
+        let clients = clients.0.get(id)?.iter();
+        let clients = clients
+            .filter_map(|(row, bare)| Some(Told { row: row.row()?, server: name, bare: *bare }))
+            .collect();
         Some(take(clients).map_err(|_| Reason::FieldUnseen))
     })
+}
+
+/// The clients of each server by its id, and whether their rows came without an envelope.
+struct OpenClients(BTreeMap<SmolStr, Vec<(KeptRow, bool)>>);
+
+impl OpenClients {
+    fn of(view: &View<'_>) -> Self {
+        let all = pages::<ConnectionPage>(view).into_iter().map(|(id, pages)| {
+            let clients = each_once(clients(&pages, id));
+            (id.into(), clients.iter().map(|told| (told.row.keep(), told.bare)).collect())
+        });
+        Self(all.into_map())
+    }
 }
 
 /// Several lists may show a connection, and one that moved to another page stands twice. The first one counts.

@@ -47,7 +47,7 @@ impl Follow for ServerNotAsListed {
             return;
         }
         let clusters = clusters(tracker, census, out);
-        let there: BTreeMap<&str, &Cluster> =
+        let there: BTreeMap<&str, _> =
             clusters.all.iter().map(|cluster| (cluster.key.as_str(), cluster)).into_map();
         for (key, cluster) in &there {
             judge_cluster(cluster, listed.get(*key), census, out);

@@ -36,12 +36,16 @@ impl RowCheck for StreamConsumerLimit {
         &[stream::MAX_CONSUMERS.declared(), consumer::NAME.declared()];
 
     fn judge(stream: &Seen<'_, Stream>, open: &mut Open, at: &Judging<'_>) -> Judged {
+        let most = stream.any_row()?.get(stream::MAX_CONSUMERS)?;
+        if most <= 0 {
+            *open = Open::default();
+            return Ok(Outcome::NotApplicable);
+        }
         // Each server tells only the consumers of which it has a replica.
         let (replicas, missing) = stream.replicas();
         let consumers = replicas.iter().flat_map(|(_, row)| row.below::<Consumer>());
         let names = consumers.map(|row| row.get(consumer::NAME));
         let names: BTreeSet<SmolStr> = names.collect::<Result<_, _>>()?;
-        let most = stream.any_row()?.get(stream::MAX_CONSUMERS)?;
         let judged = Level::of(names.len() as u64, most).judge(&NEAR, open, at, |level| {
             let step = Phrase::from("remove consumers of ")
                 .subject()

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use nats_hindsight_model::View;
-use nats_hindsight_model::census::SERVER_ENDPOINTS;
+use nats_hindsight_model::census::{Census, SERVER_ENDPOINTS};
 use nats_hindsight_model::epoch::ToldReply;
 use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::account::detail;
@@ -126,9 +126,10 @@ fn accounts<'a>(view: &View<'a>) -> BTreeMap<SmolStr, BTreeMap<&'a str, ToldRow>
     let listed = view.accountz().iter().flat_map(|list| &list.accounts);
     let mut all: BTreeMap<SmolStr, BTreeMap<&str, ToldRow>> =
         listed.map(|id| (id.clone(), BTreeMap::new())).into_map();
+    let census = view.census();
     for reply in view.replies::<AccountDetail>() {
         let Some(id) = reply.scope.and_then(|scope| scope.account.clone()) else { continue };
-        let told = told(view, reply.server, reply.bare, &reply.row);
+        let told = told(&census, reply.server, reply.bare, &reply.row);
         all.entry(id).or_default().insert(reply.server, told);
     }
     all
@@ -136,11 +137,12 @@ fn accounts<'a>(view: &View<'a>) -> BTreeMap<SmolStr, BTreeMap<&'a str, ToldRow>
 
 /// The replies of whole servers to an endpoint.
 fn replies<T: Table>(view: &View<'_>) -> Arc<[ToldRow]> {
-    view.rows::<T>().map(|(id, bare, row)| told(view, id, bare, &row)).collect()
+    let census = view.census();
+    view.rows::<T>().map(|(id, bare, row)| told(&census, id, bare, &row)).collect()
 }
 
-fn told<T: Table>(view: &View<'_>, id: &str, bare: bool, row: &Row<'_, T>) -> ToldRow {
-    let server = view.census().servers.get(id).map_or_else(|| id.into(), |s| s.name.clone());
+fn told<T: Table>(census: &Census, id: &str, bare: bool, row: &Row<'_, T>) -> ToldRow {
+    let server = census.servers.get(id).map_or_else(|| id.into(), |s| s.name.clone());
     ToldRow { row: row.keep(), server, bare }
 }
 

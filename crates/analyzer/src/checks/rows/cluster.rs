@@ -90,7 +90,7 @@ impl<C: ClusterCheck> Follow for Clusters<C> {
 
 /// The servers that answered in each cluster.
 fn by_cluster<'a>(
-    clusters: &[Cluster],
+    clusters: &[Arc<Cluster>],
     entries: &'a Entries<Server>,
     or_statsz: bool,
 ) -> Vec<Vec<Seen<'a, Server>>> {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use nats_hindsight_model::clusters::{ClusterTracker, TrackedCensus};
+use nats_hindsight_model::clusters::{Cluster, ClusterTracker, TrackedCensus};
 use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::roster::{Roster, Service, ServiceKey};
 use smol_str::SmolStr;
@@ -24,9 +24,16 @@ pub(crate) struct Joins {
 pub(crate) struct Histories {
     /// By track.
     trackers: BTreeMap<usize, ClusterTracker>,
-    /// By cluster and seat.
-    servers: BTreeMap<SmolStr, BTreeMap<SmolStr, Seat>>,
+    /// By cluster.
+    servers: BTreeMap<SmolStr, Seats>,
     services: BTreeMap<ServiceKey, Vec<ServiceRun>>,
+}
+
+#[derive(Default)]
+struct Seats {
+    all: BTreeMap<SmolStr, Seat>,
+    /// The cluster that was added last, and its epoch.
+    last: Option<(Arc<Cluster>, usize)>,
 }
 
 #[derive(Default)]
@@ -58,10 +65,14 @@ impl Histories {
     fn add_servers(&mut self, track: usize, census: &TrackedCensus, context: &EpochContext) {
         let tracker = self.trackers.entry(track).or_default();
         for cluster in &tracker.next_epoch(census, context.time).all {
-            if !self.servers.contains_key(&cluster.key) {
-                self.servers.insert(cluster.key.clone(), BTreeMap::new());
+            let Seats { all: seats, last } = self.servers.entry(cluster.key.clone()).or_default();
+            if let Some((before, epoch)) = last.replace((Arc::clone(cluster), context.epoch))
+                && Arc::ptr_eq(&before, cluster)
+            {
+                let runs = seats.values_mut().filter_map(|seat| seat.runs.last_mut());
+                runs.filter(|run| run.to == epoch).for_each(|run| run.to = context.epoch);
+                continue;
             }
-            let Some(seats) = self.servers.get_mut(&cluster.key) else { continue };
             for (id, seat) in &cluster.seats {
                 let server = census.servers.get(id);
                 let version = server.and_then(|server| server.version.as_ref());
@@ -106,7 +117,9 @@ impl Histories {
             runs: held.runs.clone(),
         };
         let clusters = self.servers.iter();
-        clusters.flat_map(|(cluster, seats)| seats.iter().map(|s| history(cluster, s))).collect()
+        clusters
+            .flat_map(|(cluster, seats)| seats.all.iter().map(|s| history(cluster, s)))
+            .collect()
     }
 
     pub(crate) fn services(&self, names: &BTreeMap<SmolStr, SmolStr>) -> Vec<ServiceHistory> {
@@ -164,8 +177,8 @@ fn add_run(
 /// The instances of a service by version; `None` if there are none.
 fn instances(service: &Service) -> Option<(&'static str, BTreeMap<String, usize>)> {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for instance in service.instances.values() {
-        *counts.entry(instance.version.as_deref().unwrap_or_default()).or_default() += 1;
+    for (version, count) in &service.totals.versions {
+        *counts.entry(version.as_deref().unwrap_or_default()).or_default() += count;
     }
     let state = if service.answers() || service.requests.is_empty() { "seen" } else { "silent" };
     let counts = counts.into_iter().map(|(version, count)| (version.to_owned(), count));

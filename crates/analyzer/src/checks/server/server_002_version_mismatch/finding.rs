@@ -65,12 +65,13 @@ pub(super) fn draft(
 ) -> FindingDraft {
     let stage = origin.stage.name("stalled");
     let gap = version::gap(mix.versions.keys().copied());
+    let sorted = sorted(mix);
     let details = Details {
         stage,
         cause: origin.cause,
         gap,
         majority: mix.majority(),
-        versions: groups(mix),
+        versions: groups(mix, &sorted),
         outliers: outliers(mix),
         silent: mix.cluster.silent.values().map(|member| member.name.as_str()).collect(),
         lasting_s: lasting.ms.map(|ms| ms / 1000),
@@ -82,8 +83,8 @@ pub(super) fn draft(
     let mild = origin.stage == Stage::Rolling && !overdue;
     FindingDraft {
         severity: if mild { Severity::Info } else { Severity::Warning },
-        claim: claim(mix, origin.stage),
-        summary: summary(mix, origin.stage),
+        claim: claim(mix, &sorted, origin.stage),
+        summary: summary(mix, &sorted, origin.stage),
         key_fields: BTreeMap::from([("stage", stage.into())]),
         details: serde_json::to_value(details).unwrap_or_default(),
         evidence: evidence(mix),
@@ -91,7 +92,10 @@ pub(super) fn draft(
     }
 }
 
-fn sorted<'a>(mix: &Mix<'a>) -> Vec<(&'a str, Vec<&'a str>)> {
+/// A version, and the ids of its servers in the order of their names.
+type Version<'a> = (&'a str, Vec<&'a str>);
+
+fn sorted<'a>(mix: &Mix<'a>) -> Vec<Version<'a>> {
     let mut all: Vec<(&str, Vec<&str>)> =
         mix.versions.iter().map(|(version, ids)| (*version, ids.clone())).collect();
     for (_, ids) in &mut all {
@@ -101,13 +105,13 @@ fn sorted<'a>(mix: &Mix<'a>) -> Vec<(&'a str, Vec<&'a str>)> {
     all
 }
 
-fn groups<'a>(mix: &Mix<'a>) -> Vec<Group<'a>> {
-    sorted(mix)
-        .into_iter()
+fn groups<'a>(mix: &Mix<'a>, sorted: &[Version<'a>]) -> Vec<Group<'a>> {
+    sorted
+        .iter()
         .map(|(version, ids)| Group {
             version,
             count: ids.len(),
-            servers: ids.into_iter().take(MAX_LISTED).filter_map(|id| row(mix, id)).collect(),
+            servers: ids.iter().take(MAX_LISTED).filter_map(|id| row(mix, id)).collect(),
         })
         .collect()
 }
@@ -153,8 +157,8 @@ fn risk(gap: Option<Gap>) -> &'static str {
     }
 }
 
-fn claim(mix: &Mix<'_>, stage: Stage) -> Claim {
-    let versions: Vec<&str> = sorted(mix).into_iter().map(|(version, _)| version).collect();
+fn claim(mix: &Mix<'_>, sorted: &[Version<'_>], stage: Stage) -> Claim {
+    let versions: Vec<&str> = sorted.iter().map(|(version, _)| *version).collect();
     let mut odd: Vec<&str> = mix.outliers().into_iter().map(|id| mix.name(id)).collect();
     odd.sort_unstable();
     let step = match (stage, mix.majority()) {
@@ -169,8 +173,8 @@ fn claim(mix: &Mix<'_>, stage: Stage) -> Claim {
         .in_part_if_silent(mix.cluster.silent.len())
 }
 
-fn summary(mix: &Mix<'_>, stage: Stage) -> String {
-    let parts: Vec<String> = sorted(mix)
+fn summary(mix: &Mix<'_>, sorted: &[Version<'_>], stage: Stage) -> String {
+    let parts: Vec<String> = sorted
         .iter()
         .map(|(version, ids)| {
             let few = ids.len() <= 3 || Some(*version) != mix.majority() && ids.len() <= 5;

@@ -2,9 +2,11 @@
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::census::Server;
+use nats_hindsight_model::clusters::Cluster;
 use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::version::direction;
 use smol_str::SmolStr;
@@ -28,6 +30,8 @@ pub(super) struct History {
     /// Version by seat in the previous epoch.
     previous: BTreeMap<SmolStr, SmolStr>,
     changes: Changes,
+    /// The cluster in which all last agreed, if nothing more is to be learned of its processes.
+    agreed: Option<Arc<Cluster>>,
 }
 
 /// What changed since all last agreed.
@@ -57,6 +61,15 @@ pub(super) struct Origin {
 }
 
 impl History {
+    /// Takes an epoch in which no seat changed since all agreed, and says whether it is one.
+    pub(super) fn still_agrees(&mut self, cluster: &Arc<Cluster>, context: &EpochContext) -> bool {
+        let is_same = self.agreed.as_ref().is_some_and(|agreed| Arc::ptr_eq(agreed, cluster));
+        if is_same {
+            self.group.agree(context);
+        }
+        is_same
+    }
+
     /// Takes the servers that answered.
     pub(super) fn observe(&mut self, mix: &Mix<'_>, context: &EpochContext) {
         self.group.observe(mix.cluster, context);
@@ -227,6 +240,8 @@ impl History {
     pub(super) fn agree(&mut self, mix: &Mix<'_>, context: &EpochContext) {
         self.group.agree(context);
         self.changes = Changes::default();
+        let has_starts = self.seats.values().all(|seat| seat.start.is_some());
+        self.agreed = has_starts.then(|| Arc::clone(mix.cluster));
         let seats = &mix.cluster.seats;
         let same = |complete: &BTreeSet<SmolStr>| {
             complete.len() == seats.len() && seats.values().all(|seat| complete.contains(seat))

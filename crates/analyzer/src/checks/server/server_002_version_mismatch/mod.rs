@@ -54,7 +54,7 @@ struct State {
 
 /// The servers of one cluster that answered, by version.
 struct Mix<'a> {
-    cluster: &'a Cluster,
+    cluster: &'a Arc<Cluster>,
     census: &'a Census,
     /// Server ids by version.
     versions: BTreeMap<&'a str, Vec<&'a str>>,
@@ -78,6 +78,10 @@ impl Follow for VersionMismatch {
                 continue;
             }
             let history = state.histories.entry(cluster.key.clone()).or_default();
+            if history.still_agrees(cluster, &out.context) {
+                out.ok(subjects::cluster(cluster), cluster.seats.values().cloned());
+                continue;
+            }
             let mix = Mix::new(cluster, census);
             history.observe(&mix, &out.context);
             judge_cluster(&mix, history, out);
@@ -109,7 +113,7 @@ fn judge_cluster(mix: &Mix<'_>, history: &mut History, out: &mut Judging<'_>) {
 }
 
 impl<'a> Mix<'a> {
-    fn new(cluster: &'a Cluster, census: &'a Census) -> Self {
+    fn new(cluster: &'a Arc<Cluster>, census: &'a Census) -> Self {
         let mut versions: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
         let mut unversioned = Vec::new();
         for id in &cluster.answered {

@@ -72,6 +72,13 @@ impl<'a> Facets<'a> {
         let connected = service.listed();
         for facet in Facet::ALL {
             let groups = values.entry(facet).or_default();
+            if let (Facet::AppVersion, Some(version)) = (facet, service.totals.only_version()) {
+                groups.insert(
+                    version.clone(),
+                    service.instances.keys().map(SmolStr::as_str).collect(),
+                );
+                continue;
+            }
             // Only the version is visible without a connection.
             let instances = service.instances.iter();
             for (id, instance) in instances.filter(|_| connected || facet == Facet::AppVersion) {

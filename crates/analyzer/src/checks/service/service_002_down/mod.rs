@@ -173,5 +173,5 @@ fn last_loss(clusters: &Clusters) -> Option<Timestamp> {
         let missing = cluster.silent.values().chain(cluster.departed.values());
         missing.filter_map(|member| member.last_seen).max()
     };
-    clusters.all.iter().filter_map(members).max()
+    clusters.all.iter().map(AsRef::as_ref).filter_map(members).max()
 }

@@ -1,12 +1,12 @@
 //! The list of all checks.
 
 use nats_hindsight_model::order::Order as _;
+use nats_hindsight_snapshot::hex;
 use sha2::{Digest, Sha256};
 
 use crate::aliases::{self, Alias};
 use crate::check::{Check, Scan};
 use crate::checks;
-use crate::report::hex;
 
 /// All checks, sorted by code.
 pub fn all() -> Vec<&'static Check> {

@@ -131,6 +131,11 @@ impl Server {
         if self.name == self.id { self.address.as_ref() } else { Some(&self.name) }
     }
 
+    /// The name of its cluster. A server without a cluster is one by itself.
+    pub fn cluster_name(&self) -> &SmolStr {
+        self.cluster.as_ref().unwrap_or(&self.name)
+    }
+
     /// When the process started, by the clock of the epoch. This is never too early.
     pub fn started_at(&self, epoch: Timestamp) -> Option<Timestamp> {
         self.time_from_age(epoch, self.age_ms?)

@@ -233,9 +233,7 @@ impl Roster {
     fn remove_imported(&mut self) {
         // An instance that a row lists in its own account is not imported, so few ids need a look.
         // Without any rows, nothing shows which account an id belongs to.
-        let is_listed = |instance: &Instance| instance.connection.is_some();
-        let listed =
-            self.services.values().any(|service| service.instances.values().any(is_listed));
+        let listed = self.services.values().any(Service::listed);
         let mut unlisted: BTreeSet<(&SmolStr, &SmolStr)> = BTreeSet::new();
         for ((_, name), service) in self.services.iter().filter(|_| listed) {
             let without = service.instances.iter().filter(|(_, i)| i.connection.is_none());
@@ -333,6 +331,6 @@ impl Service {
 
     /// Whether a Client row lists it.
     pub fn listed(&self) -> bool {
-        !self.totals.servers.is_empty()
+        self.instances.values().any(|instance| instance.connection.is_some())
     }
 }

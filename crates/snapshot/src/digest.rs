@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use ring::digest::{Context, SHA256};
 
-/// SHA-256 of many bytes. On processors without instructions for it, `ring` takes less than half the time of `sha2`.
+/// SHA-256 of many bytes. On processors without instructions for it, `ring` takes about half the time of `sha2`.
 pub struct Digest(Context);
 
 impl Default for Digest {
@@ -28,11 +28,16 @@ impl Digest {
 
     /// Its hexadecimal digits.
     pub fn finish(self) -> String {
-        self.0.finish().as_ref().iter().fold(String::new(), |mut text, byte| {
-            let _ = write!(text, "{byte:02x}");
-            text
-        })
+        hex(self.0.finish().as_ref())
     }
+}
+
+/// Bytes as hexadecimal digits.
+pub fn hex(bytes: &[u8]) -> String {
+    bytes.iter().fold(String::new(), |mut text, byte| {
+        let _ = write!(text, "{byte:02x}");
+        text
+    })
 }
 
 #[cfg(test)]

@@ -12,6 +12,6 @@ pub mod json;
 pub mod lines;
 pub mod wire;
 
-pub use digest::Digest;
+pub use digest::{Digest, hex};
 pub use endpoint::Endpoint;
 pub use endpoints::Endpoints;

@@ -38,7 +38,7 @@ pub(super) fn server(cluster: &str, server: &str) -> Subject {
 
 /// The seat of a server that answered.
 pub(super) fn seat_of(id: &SmolStr, process: &Server) -> Subject {
-    let cluster = process.cluster.as_deref().unwrap_or(&process.name);
+    let cluster = process.cluster_name();
     server(cluster, process.seat().unwrap_or(id))
 }
 
@@ -112,7 +112,7 @@ fn silent_peers(census: &TrackedCensus) -> BTreeSet<Subject> {
         .filter(|(_, peer)| !census.servers.contains_key(&peer.id))
         .filter_map(|(by, peer)| {
             let by = census.servers.get(by)?;
-            let cluster = by.cluster.as_deref().unwrap_or(&by.name);
+            let cluster = by.cluster_name();
             let name = if peer.name.is_empty() { &peer.id } else { &peer.name };
             Some(server(cluster, name))
         })

@@ -1,7 +1,6 @@
 //! Digests that stand for things in ids.
 
-use std::fmt::Write as _;
-
+use nats_hindsight_snapshot::hex;
 use sha2::{Digest, Sha256};
 
 use super::Subject;
@@ -20,12 +19,4 @@ pub(crate) fn digest(parts: &[&str]) -> String {
         hash.update([0]);
     }
     hex(&hash.finalize()[..8])
-}
-
-/// Bytes as hexadecimal digits.
-pub(crate) fn hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::new(), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
 }

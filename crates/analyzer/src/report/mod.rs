@@ -25,8 +25,8 @@ use serde::Serialize;
 
 pub use claim::{Certainty, Claim, Phrase, Verb};
 pub use coverage::{BlindSpot, CheckTotals, CoverageGap, CoverageRow, Exception, Unknown, Unseen};
+pub(crate) use digest::digest;
 pub use digest::fingerprint;
-pub(crate) use digest::{digest, hex};
 pub use finding::{Change, Closed, Evidence, Finding, Gap, Moment, Opened, VerdictRun};
 pub use overview::EventRow;
 pub use overview::{

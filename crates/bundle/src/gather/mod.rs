@@ -75,7 +75,7 @@ fn roots(container: &Container, limits: &Limits) -> (BTreeMap<String, RunEntries
     for index in 0..container.entries().len() {
         let name = path::with_slashes(container.name(index));
         let Some(root) = path::root_of_entry(&name) else { continue };
-        // Nearly always it is that of the entry before.
+        // Nearly always it is that of the entry before, and empty. With AVX-512, `==` is slow on empty texts.
         if last.as_ref().is_none_or(|(last, _)| !last.bytes().eq(root.bytes())) {
             let fits = roots.contains_key(root) || (roots.len() as u64) < limits.max_epochs;
             last = if fits {

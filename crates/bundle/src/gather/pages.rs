@@ -96,6 +96,7 @@ impl<'a> EntriesByName<'a> {
 /// A name with forward slashes and without the folder around the run.
 fn below_root<'a>(name: &'a str, root: &str) -> Cow<'a, str> {
     match path::with_slashes(name) {
+        // With AVX-512, comparing an empty text is slow.
         name if root.is_empty() => name,
         Cow::Borrowed(name) => Cow::Borrowed(name.strip_prefix(root).unwrap_or(name)),
         Cow::Owned(name) => match name.strip_prefix(root) {

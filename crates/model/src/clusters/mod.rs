@@ -167,8 +167,7 @@ impl State {
         let steady = steady::find(&self.known, census);
         let kept = self.known.iter().zip(&steady).filter(|(_, is_steady)| **is_steady);
         let kept: HashSet<_, RandomState> = kept.map(|(known, _)| &known.name).collect();
-        let components =
-            components::find(census, &|server| !kept.contains(steady::cluster_name(server)));
+        let components = components::find(census, &|server| !kept.contains(server.cluster_name()));
         for (known, is_steady) in self.known.iter_mut().zip(steady) {
             if !is_steady {
                 known.unsettle();

@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use smol_str::{SmolStr, format_smolstr};
 
 use super::components::Component;
-use super::{Cluster, membership, steady};
+use super::{Cluster, membership};
 use crate::census::{Census, Server};
 use crate::order::IntoMap as _;
 
@@ -20,7 +20,7 @@ pub(super) struct RememberedCluster {
     pub(super) name: SmolStr,
     /// Servers that were members, by seat.
     pub(super) members: Arc<BTreeMap<SmolStr, Member>>,
-    /// The cluster of the last epoch, for as long as it is [`steady`].
+    /// The cluster of the last epoch, for as long as it is steady.
     pub(super) last: Option<Arc<Cluster>>,
     /// When all members last answered, if that is later than they say themselves.
     all_seen: Option<Timestamp>,
@@ -88,7 +88,7 @@ impl RememberedCluster {
         self.add_missing(census, &mut cluster, components);
         membership::judge(census, &mut cluster);
         let cluster = Arc::new(cluster);
-        self.last = steady::is_settled(&cluster).then(|| Arc::clone(&cluster));
+        self.last = is_settled(&cluster).then(|| Arc::clone(&cluster));
         cluster
     }
 
@@ -203,6 +203,15 @@ impl RememberedCluster {
         let members = self.members.iter().rev();
         members.map(|(seat, member)| (member.id.clone(), seat.clone())).into_map()
     }
+}
+
+/// Whether a cluster would be the same in a next epoch with the same replies.
+fn is_settled(cluster: &Cluster) -> bool {
+    cluster.membership_known
+        && cluster.silent.is_empty()
+        && cluster.departed.is_empty()
+        && cluster.shared_seats.is_empty()
+        && cluster.newcomers.is_empty()
 }
 
 impl Member {

@@ -11,7 +11,7 @@ use crate::census::{Census, Server};
 
 /// For each known cluster, whether it is steady. Then nothing else in the epoch has its name.
 pub(super) fn find(known: &[RememberedCluster], census: &Census) -> Vec<bool> {
-    let answered = census.servers.values().map(cluster_name);
+    let answered = census.servers.values().map(Server::cluster_name);
     let missed = census.expected.servers.iter().filter(|one| !census.servers.contains_key(&one.id));
     let missed = missed.map(super::expected::cluster_name);
     let mut uses: HashMap<&SmolStr, usize, RandomState> = HashMap::default();
@@ -24,20 +24,6 @@ pub(super) fn find(known: &[RememberedCluster], census: &Census) -> Vec<bool> {
             && known.last.as_ref().is_some_and(|last| is_same(known, last, census))
     };
     known.iter().map(is_steady).collect()
-}
-
-/// A server without a cluster is one by itself.
-pub(super) fn cluster_name(server: &Server) -> &SmolStr {
-    server.cluster.as_ref().unwrap_or(&server.name)
-}
-
-/// Whether a cluster would be the same in a next epoch with the same replies.
-pub(super) fn is_settled(cluster: &Cluster) -> bool {
-    cluster.membership_known
-        && cluster.silent.is_empty()
-        && cluster.departed.is_empty()
-        && cluster.shared_seats.is_empty()
-        && cluster.newcomers.is_empty()
 }
 
 /// Whether all members answer as they did, and each knows of all the others and of nobody else.
@@ -53,7 +39,7 @@ fn is_same(known: &RememberedCluster, last: &Cluster, census: &Census) -> bool {
     known.members.len() == all.len()
         && known.members.values().all(|member| {
             census.servers.get(&member.id).is_some_and(|server| {
-                *cluster_name(server) == known.name
+                *server.cluster_name() == known.name
                     && (server.cluster.is_some() || all.len() == 1)
                     && member.is_as(server)
                     && knows_all(server)

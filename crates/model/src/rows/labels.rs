@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use smol_str::SmolStr;
 
+use crate::by_id::ById;
+
 /// Texts by name, as in the metadata of a stream. Most have a handful, so they are a sorted list, which takes a
 /// quarter of the memory of a map.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,11 +26,7 @@ impl Labels {
 /// Of several texts under one name the last one counts, as in a JSON object.
 impl FromIterator<(SmolStr, SmolStr)> for Labels {
     fn from_iter<I: IntoIterator<Item = (SmolStr, SmolStr)>>(all: I) -> Self {
-        let mut all: Vec<_> = all.into_iter().collect();
-        all.reverse();
-        all.sort_by(|(a, _), (b, _)| a.cmp(b));
-        all.dedup_by(|(later, _), (first, _)| later == first);
-        Self(all.into())
+        Self(ById::from_iter(all).0.into())
     }
 }
 

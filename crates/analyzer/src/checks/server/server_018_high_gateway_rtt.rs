@@ -118,7 +118,7 @@ fn ways(view: &View<'_>, census: &Census) -> BTreeMap<Link, Way> {
     let mut ways: BTreeMap<Link, Way> = BTreeMap::new();
     for (id, bare, row) in view.rows::<Gateways>() {
         let Some(server) = census.servers.get(id) else { continue };
-        let cluster = server.cluster.as_ref().unwrap_or(&server.name);
+        let cluster = server.cluster_name();
         for gateway in row.below::<OutboundGateway>() {
             let Ok(remote) = gateway.get(outbound::NAME) else { continue };
             let way = ways.entry((cluster.clone(), remote)).or_default();

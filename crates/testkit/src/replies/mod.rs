@@ -222,7 +222,7 @@ fn publish(recorded: &RecordedReplies, files: &[(String, Vec<u8>)], folder: &Pat
         let path = fresh.join(name);
         let parent = path.parent().unwrap_or(&fresh);
         fs::create_dir_all(parent).map_err(io_at("cannot create", parent))?;
-        let packed = zstd::encode_all(body.as_slice(), 19).map_err(io_at("cannot pack", &path))?;
+        let packed = zstd::encode_all(body.as_slice(), 3).map_err(io_at("cannot pack", &path))?;
         write(&path, &packed)?;
     }
     if folder.exists() {

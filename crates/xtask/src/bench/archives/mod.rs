@@ -100,7 +100,7 @@ impl Stage {
         table.ratio(&what, "times unzip -p, all checks", all.wall / unzip.wall, bound(1.0));
         table.ratio(&what, "two threads faster than one", alone.wall / ours.wall, None);
         table.ratio(&what, "MiB of memory", ours.memory as f64 / MIB, bound(150.0));
-        if let Some(nats) = &self.against {
+        if let Some(nats) = self.against.as_ref().filter(|_| size.name == LARGE.name) {
             self.stock_tool(nats, archive, (&what, all), table)?;
         }
         Ok(ours.clone())

@@ -1,9 +1,10 @@
 //! The report as JSON, for machines and for `jq`.
 
 use std::io;
+use std::mem::take;
 
 use serde::Serialize;
-use serde_json::ser::{CompactFormatter, Formatter, PrettyFormatter};
+use serde_json::ser::Formatter;
 
 use nats_hindsight_analyzer::plain;
 
@@ -12,17 +13,17 @@ use nats_hindsight_analyzer::plain;
 /// Keys are in the order of their declaration. Characters that could deceive a terminal or a reader are
 /// written as JSON escapes. This does not change the value, and makes the file safe to look at.
 pub fn render<T: Serialize>(value: &T) -> String {
-    with_formatter(value, PrettyFormatter::new())
+    write(value, Harmless { indents: true, ..Harmless::default() })
 }
 
 /// The same on one line.
 pub fn line<T: Serialize>(value: &T) -> String {
-    with_formatter(value, CompactFormatter)
+    write(value, Harmless::default())
 }
 
-fn with_formatter<T: Serialize>(value: &T, formatter: impl Formatter) -> String {
+fn write<T: Serialize>(value: &T, formatter: Harmless) -> String {
     let mut out = Vec::new();
-    let mut serializer = serde_json::Serializer::with_formatter(&mut out, Harmless(formatter));
+    let mut serializer = serde_json::Serializer::with_formatter(&mut out, formatter);
     // Writing a report to memory cannot fail.
     let _ = value.serialize(&mut serializer);
     out.push(b'\n');
@@ -30,9 +31,39 @@ fn with_formatter<T: Serialize>(value: &T, formatter: impl Formatter) -> String 
 }
 
 /// JSON in which deceptive characters are escaped.
-struct Harmless<F>(F);
+#[derive(Default)]
+struct Harmless {
+    indents: bool,
+    /// How many objects and lists are open, and whether the innermost has no value yet.
+    depth: usize,
+    is_empty: bool,
+}
 
-impl<F: Formatter> Formatter for Harmless<F> {
+impl Harmless {
+    fn open<W: ?Sized + io::Write>(&mut self, writer: &mut W, bracket: u8) -> io::Result<()> {
+        (self.depth, self.is_empty) = (self.depth + 1, true);
+        writer.write_all(&[bracket])
+    }
+
+    fn close<W: ?Sized + io::Write>(&mut self, writer: &mut W, bracket: u8) -> io::Result<()> {
+        self.depth -= 1;
+        if !take(&mut self.is_empty) {
+            self.next_line(writer, false)?;
+        }
+        writer.write_all(&[bracket])
+    }
+
+    /// Half of a report is indentation, and `serde_json` writes it two bytes at a time.
+    fn next_line<W: ?Sized + io::Write>(&mut self, writer: &mut W, comma: bool) -> io::Result<()> {
+        const USUAL: &[u8] = b",\n                              ";
+        self.is_empty = false;
+        let end = if self.indents { 2 + 2 * self.depth } else { 1 };
+        writer.write_all(&USUAL[usize::from(!comma)..end.min(USUAL.len())])?;
+        (USUAL.len()..end).try_for_each(|_| writer.write_all(b" "))
+    }
+}
+
+impl Formatter for Harmless {
     fn write_string_fragment<W: ?Sized + io::Write>(
         &mut self,
         writer: &mut W,
@@ -53,11 +84,11 @@ impl<F: Formatter> Formatter for Harmless<F> {
     }
 
     fn begin_array<W: ?Sized + io::Write>(&mut self, writer: &mut W) -> io::Result<()> {
-        self.0.begin_array(writer)
+        self.open(writer, b'[')
     }
 
     fn end_array<W: ?Sized + io::Write>(&mut self, writer: &mut W) -> io::Result<()> {
-        self.0.end_array(writer)
+        self.close(writer, b']')
     }
 
     fn begin_array_value<W: ?Sized + io::Write>(
@@ -65,19 +96,15 @@ impl<F: Formatter> Formatter for Harmless<F> {
         writer: &mut W,
         first: bool,
     ) -> io::Result<()> {
-        self.0.begin_array_value(writer, first)
-    }
-
-    fn end_array_value<W: ?Sized + io::Write>(&mut self, writer: &mut W) -> io::Result<()> {
-        self.0.end_array_value(writer)
+        self.next_line(writer, !first)
     }
 
     fn begin_object<W: ?Sized + io::Write>(&mut self, writer: &mut W) -> io::Result<()> {
-        self.0.begin_object(writer)
+        self.open(writer, b'{')
     }
 
     fn end_object<W: ?Sized + io::Write>(&mut self, writer: &mut W) -> io::Result<()> {
-        self.0.end_object(writer)
+        self.close(writer, b'}')
     }
 
     fn begin_object_key<W: ?Sized + io::Write>(
@@ -85,21 +112,24 @@ impl<F: Formatter> Formatter for Harmless<F> {
         writer: &mut W,
         first: bool,
     ) -> io::Result<()> {
-        self.0.begin_object_key(writer, first)
+        self.next_line(writer, !first)
     }
 
     fn begin_object_value<W: ?Sized + io::Write>(&mut self, writer: &mut W) -> io::Result<()> {
-        self.0.begin_object_value(writer)
-    }
-
-    fn end_object_value<W: ?Sized + io::Write>(&mut self, writer: &mut W) -> io::Result<()> {
-        self.0.end_object_value(writer)
+        if self.indents { writer.write_all(b": ") } else { writer.write_all(b":") }
     }
 }
 
 #[cfg(test)]
 mod tests {
     use serde_json::{Value, json};
+
+    #[test]
+    fn the_layout_is_that_of_serde_json() {
+        let value = (0..12).fold(json!([]), |inner, at| json!({ "a": [at, inner, {}], "b": [[]] }));
+        assert_eq!(super::render(&value), format!("{value:#}\n"));
+        assert_eq!(super::line(&value), format!("{value}\n"));
+    }
 
     #[test]
     fn hostile_text_is_escaped_and_means_the_same() {

@@ -75,21 +75,21 @@ pub(super) fn observe(
         header_lost: asked.endpoints.is_empty(),
         ..*context
     };
-    // If all threads have an epoch of their own, they would only wait for each other's joins.
-    let in_a_row = if cache.threads() > 1 { 1 } else { checks.len() };
-    let outputs = checks
-        .par_iter()
-        .with_min_len(in_a_row)
-        .with_max_len(in_a_row)
-        .map(|check| {
-            let view = View::new(&epoch, check.endpoints(), &joins);
-            let view = view.with_settings(check.reads_settings());
-            run_check(check, &view, settings, context)
-        })
-        .collect();
+    let run = |check: &&'static Check| {
+        let view = View::new(&epoch, check.endpoints(), &joins);
+        run_check(check, &view.with_settings(check.reads_settings()), settings, context)
+    };
+    let of_most = || joins_of_most(&epoch, checks, &joins);
+    let (outputs, of_most) = if cache.threads() > 1 {
+        // The roster takes long, and checks on services come last.
+        rayon::join(|| checks.par_iter().with_max_len(1).map(run).collect(), of_most)
+    } else {
+        // If all threads have an epoch of their own, they would only wait for each other's joins.
+        (checks.iter().map(run).collect(), of_most())
+    };
     let observed = Observed {
         outputs,
-        joins: joins_of_most(&epoch, checks, &joins),
+        joins: of_most,
         requests: Requests::of(&epoch, &wanted),
         epoch: summarize(index, &epoch, context),
         problems: index.problems.iter().cloned().chain(problems).collect(),
@@ -98,8 +98,8 @@ pub(super) fn observe(
     observed
 }
 
-/// The servers and services as seen by the check that declares the most endpoints for them. They are
-/// joined already for that check.
+/// The servers and services as seen by the check that declares the most endpoints for them. That check
+/// shares them.
 fn joins_of_most(epoch: &Epoch, checks: &[&'static Check], joins: &JoinCache) -> Joins {
     let most = |endpoints: &[Endpoint]| {
         let endpoints = Endpoints::of(endpoints);

@@ -2,12 +2,20 @@
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Condvar, Mutex, PoisonError};
+use std::time::Duration;
 
 use super::observe::Observed;
 
-/// An observed epoch, or the panic that observing it ended with.
-type Slot = Mutex<Option<Result<Observed, Box<dyn Any + Send>>>>;
+/// How soon a thread that waits for an epoch looks for other work again. The pool wakes only threads that it put to sleep.
+const IDLE: Duration = Duration::from_micros(200);
+
+#[derive(Default)]
+struct Slot {
+    /// An observed epoch, or the panic that observing it ended with.
+    epoch: Mutex<Option<Result<Observed, Box<dyn Any + Send>>>>,
+    filled: Condvar,
+}
 
 /// Holds the epochs that are observed ahead of the one under judgement. Each has a slot, which is free
 /// again once the epoch is taken, so memory does not grow with the sequence.
@@ -29,19 +37,23 @@ impl Prefetch {
     /// would wait for the epoch for ever.
     pub(super) fn fill(&self, epoch: usize, observe: impl FnOnce() -> Observed) {
         let observed = catch_unwind(AssertUnwindSafe(observe));
-        *self.slot(epoch).lock().unwrap_or_else(PoisonError::into_inner) = Some(observed);
+        let slot = self.slot(epoch);
+        *slot.epoch.lock().unwrap_or_else(PoisonError::into_inner) = Some(observed);
+        slot.filled.notify_one();
     }
 
     /// Takes an observed epoch. Until the epoch is ready, the thread does other work of the pool.
     pub(super) fn take(&self, epoch: usize) -> Observed {
+        let slot = self.slot(epoch);
+        let lock = || slot.epoch.lock().unwrap_or_else(PoisonError::into_inner);
         loop {
-            let observed = self.slot(epoch).lock().unwrap_or_else(PoisonError::into_inner).take();
+            let observed = lock().take();
             match observed {
                 Some(Ok(observed)) => return observed,
                 Some(Err(failed)) => resume_unwind(failed),
                 None => {
                     if rayon::yield_now() != Some(rayon::Yield::Executed) {
-                        std::thread::yield_now();
+                        drop(slot.filled.wait_timeout_while(lock(), IDLE, |epoch| epoch.is_none()));
                     }
                 }
             }
@@ -66,6 +78,6 @@ mod tests {
         let taken = catch_unwind(AssertUnwindSafe(|| prefetch.take(5)));
         assert!(taken.is_err());
         // The slot is free for the epoch one window later.
-        assert!(prefetch.slot(5 + prefetch.window()).lock().is_ok_and(|slot| slot.is_none()));
+        assert!(prefetch.slot(5 + prefetch.window()).epoch.lock().is_ok_and(|slot| slot.is_none()));
     }
 }

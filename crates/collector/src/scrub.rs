@@ -4,9 +4,9 @@
 //! server sent it, including escapes and the order of fields. It does not need valid JSON: a cut or
 //! damaged reply must not leak more than a whole one.
 
-use std::fmt::Write;
 use std::ops::Range;
 
+use nats_hindsight_snapshot::hex;
 use sha2::{Digest, Sha512_256};
 
 /// Replaces a credential.
@@ -28,13 +28,7 @@ impl UserKey {
     fn hide(&self, user: &[u8]) -> Vec<u8> {
         // This hash cannot be continued, so it may simply begin with the key.
         let digest = Sha512_256::new().chain_update(&self.0).chain_update([0]).chain_update(user);
-        let mut text = "[REDACTED ".to_owned();
-        for byte in digest.finalize().iter().take(DIGEST) {
-            // Writing to a text cannot fail.
-            let _ = write!(text, "{byte:02x}");
-        }
-        text.push(']');
-        text.into_bytes()
+        format!("[REDACTED {}]", hex(&digest.finalize()[..DIGEST])).into_bytes()
     }
 }
 

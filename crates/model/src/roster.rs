@@ -1,12 +1,13 @@
 //! The services of one epoch: which instances answered, which connections list them, and how the
 //! requests to them went.
 
+mod last;
 mod replies;
 mod requests;
 mod totals;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use jiff::Timestamp;
 use nats_hindsight_snapshot::lines::Status;
@@ -18,6 +19,7 @@ use crate::connection_lists::{ConnectionList, InstanceConnection, connection_lis
 use crate::epoch::{ConnectionRecord, Owners, ServedEndpoint, Tables};
 use crate::expected::Expected;
 use crate::order::Order as _;
+pub use last::LastInstance;
 pub use requests::Request;
 pub use totals::Totals;
 
@@ -73,6 +75,8 @@ pub struct Service {
     pub unaskable: bool,
     /// Instances that did not answer a request by id.
     pub silent_instances: BTreeSet<SmolStr>,
+    /// What a tracker remembers of the instances if it knew none before. The trackers of all checks share it.
+    pub(crate) first_seen: OnceLock<Arc<ById<LastInstance>>>,
 }
 
 /// One instance.

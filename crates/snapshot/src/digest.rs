@@ -1,7 +1,5 @@
 //! The digest of a recording.
 
-use std::fmt::Write as _;
-
 use ring::digest::{Context, SHA256};
 
 /// SHA-256 of many bytes. On processors without instructions for it, `ring` takes about half the time of `sha2`.
@@ -34,10 +32,8 @@ impl Digest {
 
 /// Bytes as hexadecimal digits.
 pub fn hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::new(), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
+    let digits = bytes.iter().flat_map(|byte| [byte >> 4, byte & 15]);
+    digits.map(|digit| char::from(b"0123456789abcdef"[usize::from(digit)])).collect()
 }
 
 #[cfg(test)]

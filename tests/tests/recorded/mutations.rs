@@ -3,6 +3,7 @@
 //! This uses its own loop instead of proptest. No strategy makes bytes that begin as a recording,
 //! and libFuzzer shrinks failing inputs (`docs/fuzzing.md`).
 
+use nats_hindsight_snapshot::wire::{Connection, SoundConnz, fields_of};
 use nats_hindsight_tests::targets::{self, seeds};
 
 /// Texts with a meaning for some parser.
@@ -132,6 +133,27 @@ fn the_cursor_reads_every_byte_in_every_place_as_serde_json_does() {
     for depth in [32, 33, 34, 127, 128, 100_000] {
         targets::json(("[".repeat(depth) + &"]".repeat(depth)).as_bytes());
     }
+}
+
+#[test]
+fn known_ways_read_every_field_of_a_connection_as_its_struct_does() {
+    let field = |name: &&str| match *name {
+        "cid" => r#""cid":7"#.to_owned(),
+        "subscriptions_list" => format!(r#""{name}":["a","$SRV.PING.x"]"#),
+        "subscriptions_list_detail" => {
+            format!(r#""{name}": [{{"sid":"1","subject":"\u003e"}},{{"subject":"b"}}]"#)
+        }
+        _ => format!(r#""{name}":"its {name}""#),
+    };
+    let fields: Vec<String> = fields_of::<Connection<'_>>().iter().map(field).collect();
+    let page = |more: &str| {
+        let rows = format!("[{{{},{more}}},{{{more}}}]", fields.join(","));
+        format!(r#"{{"server":{{"id":"N1"}},"data":{{"total":2,"connections":{rows}}}}}"#)
+    };
+    let sound = |at| page(&format!(r#""later{at}":[{at}]"#));
+    assert!(SoundConnz::read(&sound(0)).unwrap().without_details().len() < sound(0).len());
+    assert!(fields.iter().all(|twice| SoundConnz::read(&page(twice)).is_none()));
+    run(&(0..11).map(|at| sound(at).into_bytes()).collect::<Vec<_>>(), 20_000, targets::json);
 }
 
 #[test]

@@ -26,7 +26,7 @@ pub struct CompactEntries {
     salvaged: bool,
     held: Option<Arc<[u8]>>,
     count: usize,
-    /// One row per entry and all names, compressed.
+    /// All names and one row per entry, compressed.
     packed: Box<[u8]>,
     /// Length of `packed` once it is unpacked.
     length: usize,
@@ -50,8 +50,8 @@ impl CompactEntries {
         let chosen = || chosen.iter();
         let names: usize = chosen().map(|(name, _)| name.len()).sum();
         let mut plain = Vec::with_capacity(indexes.len() * ROW_LENGTH + names);
-        chosen().for_each(|(name, entry)| write_row(entry, name, &mut plain));
         chosen().for_each(|(name, _)| plain.extend_from_slice(name.as_bytes()));
+        chosen().for_each(|(name, entry)| write_row(entry, name, &mut plain));
         let refused = (0..).zip(chosen()).filter_map(|(at, (_, entry))| Some((at, entry.refused?)));
         Ok(Self {
             kind: container.kind,
@@ -66,11 +66,11 @@ impl CompactEntries {
 
     /// Makes a container of these entries, in the order in which they were given.
     pub fn open(&self) -> io::Result<Container> {
-        let mut plain = zstd::bulk::decompress(&self.packed, self.length)?;
-        let names = plain.split_off((self.count * ROW_LENGTH).min(plain.len()));
+        let mut names = zstd::bulk::decompress(&self.packed, self.length)?;
+        let rows = names.split_off(names.len().saturating_sub(self.count * ROW_LENGTH));
         let names = String::from_utf8(names).map_err(io::Error::other)?;
         let mut start = 0;
-        let rows = plain.chunks_exact(ROW_LENGTH);
+        let rows = rows.chunks_exact(ROW_LENGTH);
         let mut entries: Vec<Entry> = rows.map(|row| read_row(row, &mut start)).collect();
         for (at, refusal) in &self.refused {
             if let Some(entry) = entries.get_mut(*at as usize) {

@@ -93,17 +93,9 @@ impl<'a> EntriesByName<'a> {
     }
 }
 
-/// A name with forward slashes and without the folder around the run.
+/// The name of an entry of a run, with forward slashes and without the folder that all of them begin with.
 fn below_root<'a>(name: &'a str, root: &str) -> Cow<'a, str> {
-    match path::with_slashes(name) {
-        // With AVX-512, comparing an empty text is slow.
-        name if root.is_empty() => name,
-        Cow::Borrowed(name) => Cow::Borrowed(name.strip_prefix(root).unwrap_or(name)),
-        Cow::Owned(name) => match name.strip_prefix(root) {
-            Some(rest) => Cow::Owned(rest.to_owned()),
-            None => Cow::Owned(name),
-        },
-    }
+    path::with_slashes(name.get(root.len()..).unwrap_or(name))
 }
 
 /// A run whose pages are listed.

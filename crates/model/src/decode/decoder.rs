@@ -121,7 +121,9 @@ impl DecodeCache {
 
     /// Takes back an epoch that is no longer needed, so that the next one can use its memory.
     pub fn recycle(&self, epoch: Epoch) {
-        if epoch.sightings.capacity().max(epoch.services.capacity()) <= MAX_SPARE_ROWS {
+        if !self.repeats && self.threads > 1 {
+            rayon::spawn(move || drop(epoch));
+        } else if epoch.sightings.capacity().max(epoch.services.capacity()) <= MAX_SPARE_ROWS {
             let spare = epoch.cleared();
             self.spare.lock().unwrap_or_else(PoisonError::into_inner).push(spare);
         }

@@ -4,8 +4,9 @@
 //! replies is used if it has too many servers or instances, and none of its streams if it has too
 //! many of these: its checks then know nothing, and say so.
 
-use std::collections::BTreeSet;
+use std::collections::HashSet;
 
+use foldhash::fast::RandomState;
 use nats_hindsight_snapshot::format::Limits;
 use nats_hindsight_snapshot::lines::Unparsed;
 
@@ -55,9 +56,9 @@ impl<'a> EpochLimits<'a> {
 
     fn count(&mut self, epoch: &mut Epoch) {
         let Limits { max_servers, max_instances, .. } = *self.limits;
-        let servers: BTreeSet<&str> =
+        let servers: HashSet<&str, RandomState> =
             epoch.sightings.iter().map(|sighting| sighting.server.id.as_str()).collect();
-        let instances: BTreeSet<&str> =
+        let instances: HashSet<&str, RandomState> =
             epoch.services.iter().map(|record| record.id.as_str()).collect();
         let (what, limit, most) = if servers.len() as u64 > max_servers {
             ("servers", "max_servers", max_servers)

@@ -27,6 +27,7 @@ use crate::epoch::Epoch;
 use crate::intake::{EpochIndex, Problem, ReadLine};
 use crate::order::Order as _;
 use decoder::ReplyDecoder;
+use parse::ParsedReply;
 use store::Store;
 
 /// Reads the wanted endpoints of an epoch into its tables, and returns a problem for each part that
@@ -47,8 +48,8 @@ pub fn load(
         let epoch = cache.empty_epoch(index.head.clone().with_expects(Arc::default()));
         read(index, &unread, Store::new(epoch, index.limits(), wanted), (cache, threads))
     };
-    let side_by_side =
-        (cache.threads() > 1 && !index.is_archive()).then(|| read_on(cache.threads()));
+    let threads = if index.is_archive() { rayon::current_num_threads() } else { cache.threads() };
+    let side_by_side = (threads > 1).then(|| read_on(threads));
     let (mut epoch, problems) =
         side_by_side.filter(|(epoch, _)| has_all_streams(epoch)).unwrap_or_else(|| read_on(1));
     epoch.end = known_end.cloned().or(epoch.end);
@@ -81,7 +82,8 @@ fn read(
     store.with_expected = cache.expected;
     let decoder = ReplyDecoder::new(index.limits(), cache);
     let decode = |lines: &[&Reply<'_>]| decoder.decode(lines);
-    let mut reader = index.reader(wanted, &decode).with_threads(threads);
+    let mut reader =
+        index.reader(wanted, &decode).with_threads(threads).trusting(ParsedReply::is_sound);
     while reader.next_lines(&mut |line| match line {
         ReadLine::Reply(line, parsed) => store.add_reply(line, parsed),
         ReadLine::Other(line) => store.add_line(line),

@@ -7,9 +7,10 @@
 //! This changes only how long parsing takes. A reply of another form is parsed whole, and so is one that
 //! cannot be read, because the message should name the place in the whole reply.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_snapshot::json::ascii_text;
 
 use super::cache::ByteCache;
 
@@ -26,9 +27,18 @@ const GROWTH: usize = 32;
 /// How deep the values of a reply may stand.
 const MAX_DEPTH: usize = 16;
 
-/// The last outline of each sender.
+/// Endpoints whose replies are shortened: VARZ and STATSZ.
+const ENDPOINTS: usize = 2;
+
+/// The outlines of replies so far.
 #[derive(Default)]
-pub(super) struct Outlines(ByteCache<Arc<Outline>, MAX_BYTES, 0>);
+pub(super) struct Outlines {
+    /// The first one of each endpoint. Servers that are set up alike need no other, and it stays in the cache of
+    /// the processor.
+    shared: [OnceLock<(Endpoint, Arc<Outline>)>; ENDPOINTS],
+    /// The last outline of each other sender.
+    own: ByteCache<Arc<Outline>, MAX_BYTES, 0>,
+}
 
 /// A reply, and where its values are.
 struct Outline {
@@ -47,9 +57,13 @@ struct Value {
 }
 
 impl Outlines {
-    /// A shorter reply that reads the same, if the sender sent one of the same form before.
+    /// A shorter reply that reads the same, if one of the same form came before.
     pub(super) fn shorten(&self, sender: (&Endpoint, &str), reply: &[u8]) -> Option<Vec<u8>> {
-        self.0.newest(sender)?.shorten(reply)
+        if let Some(own) = self.own.newest(sender) {
+            return own.shorten(reply);
+        }
+        let mut shared = self.shared.iter().filter_map(OnceLock::get);
+        shared.find(|(of, _)| of == sender.0)?.1.shorten(reply)
     }
 
     /// Remembers the form of a reply that could be parsed. `is_read` says of each field whether somebody reads it, and
@@ -65,8 +79,14 @@ impl Outlines {
             return;
         }
         let Scan { values, short, .. } = scan;
-        if let Some(key) = self.0.key(sender, reply) {
-            self.0.insert(key, Arc::new(Outline { reply: reply.into(), values, short }));
+        let outline = Arc::new(Outline { reply: reply.into(), values, short });
+        for shared in &self.shared {
+            if shared.get_or_init(|| (sender.0.clone(), Arc::clone(&outline))).0 == *sender.0 {
+                break;
+            }
+        }
+        if let Some(key) = self.own.key(sender, reply) {
+            self.own.insert(key, outline);
         }
     }
 }
@@ -123,11 +143,7 @@ fn alike(one: &[u8], other: &[u8]) -> usize {
 /// flag. Other texts may not be UTF-8, and then the whole reply cannot be read.
 fn plain_value(json: &[u8]) -> Option<usize> {
     match json {
-        [b'"', text @ ..] => {
-            let end =
-                text.iter().position(|byte| matches!(byte, b'"' | b'\\' | 0..b' ' | 0x80..))?;
-            (text[end] == b'"').then_some(end + 2)
-        }
+        [b'"', text @ ..] => Some(ascii_text(text)? + 2),
         [b'-', number @ ..] if number.first().is_some_and(u8::is_ascii_digit) => {
             Some(plain_value(number)? + 1)
         }
@@ -292,6 +308,17 @@ mod tests {
         }
         assert_eq!(shortened(&first, &(first.clone() + "}")), None);
         assert_eq!(shortened(&first, &first[..first.len() - 1]), None);
+    }
+
+    #[test]
+    fn servers_share_the_first_form_of_an_endpoint_and_keep_their_own() {
+        let outlines = Outlines::default();
+        let shorten = |sender, reply: &str| outlines.shorten(sender, reply.as_bytes());
+        outlines.learn((&Endpoint::VARZ, "N1"), br#"{"a":1}"#, &|_, _| true);
+        outlines.learn((&Endpoint::VARZ, "N2"), br#"{"b":1}"#, &|_, _| true);
+        assert_eq!(shorten((&Endpoint::VARZ, "N2"), r#"{"b":2}"#), Some(r#"{"b":2}"#.into()));
+        assert_eq!(shorten((&Endpoint::VARZ, "N3"), r#"{"a":3}"#), Some(r#"{"a":3}"#.into()));
+        assert_eq!(shorten((&Endpoint::STATSZ, "N3"), r#"{"a":3}"#), None);
     }
 
     fn value() -> impl Strategy<Value = Value> {

@@ -13,6 +13,7 @@
 mod archive;
 mod budget;
 mod detect;
+mod digest;
 mod discover;
 mod epochs;
 mod error;
@@ -35,6 +36,7 @@ use nats_hindsight_snapshot::format::Limits;
 
 use crate::order::Order as _;
 
+pub use digest::Inputs;
 pub use error::IntakeError;
 pub use index::EpochIndex;
 pub use input::Input;
@@ -48,7 +50,7 @@ pub use source::Source;
 #[derive(Debug)]
 pub struct Intake {
     /// The inputs, by digest and path.
-    pub inputs: Vec<Input>,
+    pub inputs: Inputs,
     /// The epochs, by start, place in their run, and UUID.
     pub epochs: Vec<EpochIndex>,
     /// Problems of inputs, and of epochs that cannot be used at all. An epoch in `epochs` has its
@@ -67,8 +69,7 @@ pub fn open(
 ) -> Result<Intake, IntakeError> {
     let discovered = discover::discover(sources, limits)?;
     let mut opened = open::open_inputs(discovered, limits, progress).ok_or(IntakeError::Stopped)?;
-    let mut inputs = std::mem::take(&mut opened.inputs);
-    inputs.order_by(|a, b| (&a.digest, &a.path).cmp(&(&b.digest, &b.path)));
+    let inputs = digest::inputs(std::mem::take(&mut opened.inputs));
     let (epochs, mut problems) = epochs::assemble(opened, limits);
     problems.order();
     Ok(Intake { inputs, epochs, problems })

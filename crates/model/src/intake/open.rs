@@ -11,9 +11,10 @@ use super::Progress;
 use super::archive::{self, Contents, SavedReply};
 use super::budget::OpenBudget;
 use super::detect::{FileKind, detect, read_head};
+use super::digest::{InputDigest, ListedInput};
 use super::discover::Discovered;
 use super::foreign::describe;
-use super::input::{Input, InputSource};
+use super::input::InputSource;
 use super::parallel;
 use super::problem::Problem;
 use super::snapshot::{Scanned, scan_input};
@@ -21,7 +22,7 @@ use super::snapshot::{Scanned, scan_input};
 /// Everything that was found in the inputs.
 #[derive(Debug, Default)]
 pub(super) struct Opened {
-    pub(super) inputs: Vec<Input>,
+    pub(super) inputs: Vec<ListedInput>,
     pub(super) sources: Vec<Arc<InputSource>>,
     /// Frames by the index of their source.
     pub(super) frames: Vec<(usize, Vec<FrameAt>)>,
@@ -53,6 +54,15 @@ enum OpenedInput {
     Archive(Contents),
     /// A file that only lies in the same folder as inputs.
     Unrelated,
+}
+
+impl OpenedInput {
+    /// The same, once its digest is known.
+    fn with_digest(self) -> io::Result<Self> {
+        let Self::Archive(contents) = self else { return Ok(self) };
+        let digest = InputDigest::Known(contents.digest.wait()?);
+        Ok(Self::Archive(Contents { digest, ..contents }))
+    }
 }
 
 /// Opens all inputs, in parallel. There is no result if `progress` asks for no more.
@@ -143,7 +153,9 @@ impl Opening<'_> {
             if self.stopped.load(Ordering::Relaxed) {
                 return Ok(OpenedInput::Unrelated);
             }
-            open_input(&inputs[index], outermost, self.limits, &budget, &advance)
+            let opened = open_input(&inputs[index], outermost, self.limits, &budget, &advance)?;
+            // Digests tell inputs apart. That of a single one is needed only for the report.
+            if outermost && inputs.len() == 1 { Ok(opened) } else { opened.with_digest() }
         });
         for (input, opened) in inputs.into_iter().zip(opened) {
             match opened {
@@ -193,7 +205,7 @@ impl Opening<'_> {
             _ if foreign => "foreign",
             _ => "snapshot",
         };
-        if !self.is_new(input, outermost, kind, digest, bytes) {
+        if !self.is_new(input, outermost, kind, InputDigest::Known(digest), bytes) {
             return;
         }
         if kind == "foreign" {
@@ -216,14 +228,17 @@ impl Opening<'_> {
         input: &InputSource,
         outermost: bool,
         kind: &'static str,
-        digest: String,
+        digest: InputDigest,
         bytes: u64,
     ) -> bool {
+        let is_new = match &digest {
+            InputDigest::Known(digest) => self.digests.insert(digest.clone()),
+            InputDigest::Begun(_) => true,
+        };
         if outermost {
-            let (path, digest) = (input.name.clone(), digest.clone());
-            self.found.inputs.push(Input { path, digest, kind, bytes });
+            self.found.inputs.push(ListedInput { path: input.name.clone(), digest, kind, bytes });
         }
-        self.digests.insert(digest)
+        is_new
     }
 
     fn add_foreign(&mut self, input: &InputSource, what: &str) {

@@ -56,7 +56,7 @@ impl Origin {
         }
     }
 
-    pub(super) fn reader<'a, T>(
+    pub(super) fn reader<'a, T: Send>(
         &'a self,
         uuid: &'a str,
         wanted: &dyn Fn(&Endpoint) -> bool,
@@ -73,23 +73,33 @@ impl Origin {
 
 /// Reads the lines of one epoch, some at a time.
 pub struct EpochReader<'a, T> {
-    lines: LineReader<'a>,
+    lines: LineReader<'a, T>,
     decode: &'a Decode<'a, T>,
     /// Problems of the epoch that are known already.
     known: &'a [Problem],
 }
 
-enum LineReader<'a> {
+enum LineReader<'a, T> {
     Snapshot(SnapshotReader<'a>),
-    Archive(ArchiveReader<'a>),
+    Archive(ArchiveReader<'a, T>),
 }
 
 impl<T: Send> EpochReader<'_, T> {
-    /// The same reader, which unpacks and decodes up to so many frames of a snapshot at a time.
+    /// The same reader, which unpacks and decodes up to so many frames or pages at a time.
     #[must_use]
     pub fn with_threads(mut self, threads: usize) -> Self {
-        if let LineReader::Snapshot(reader) = &mut self.lines {
-            reader.set_threads(threads);
+        match &mut self.lines {
+            LineReader::Snapshot(reader) => reader.set_threads(threads),
+            LineReader::Archive(reader) => reader.set_threads(threads),
+        }
+        self
+    }
+
+    /// The same reader, for a decoder that tells whether a reply was sound. Some pages are then checked only if not.
+    #[must_use]
+    pub(crate) fn trusting(mut self, is_sound: fn(&T) -> bool) -> Self {
+        if let LineReader::Archive(reader) = &mut self.lines {
+            reader.is_sound = Some(is_sound);
         }
         self
     }

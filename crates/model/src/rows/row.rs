@@ -228,6 +228,11 @@ impl<'a, T: Table> Row<'a, T> {
         self.place.within(column.table).unwrap_or(self.place).path() + column.path
     }
 
+    /// What the paths of its own values begin with.
+    pub fn path(&self) -> String {
+        self.place.path()
+    }
+
     /// The endpoint of the reply.
     pub fn endpoint(&self) -> Endpoint {
         T::KIND.endpoint()
@@ -237,7 +242,7 @@ impl<'a, T: Table> Row<'a, T> {
 /// The entry of a list that has this value in a field: `stream_detail[name=ORDERS]`.
 pub fn entry(list: &str, field: &str, value: &str) -> String {
     if is_plain(value, "._-$>*") {
-        format!("{list}[{field}={value}]")
+        [list, "[", field, "=", value, "]"].concat()
     } else {
         format!("{list}[{field}={}]", Json::from(value))
     }

@@ -11,7 +11,7 @@ use crate::by_id::ById;
 use crate::clusters::Clusters;
 use crate::events::{Disconnect, Events, Recorded};
 use crate::expected::ExpectedService;
-use crate::roster::{Instance, Service, ServiceKey};
+use crate::roster::{LastInstance, Service, ServiceKey};
 
 /// A service in the last epoch in which it had instances.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub struct LastGood {
     /// Start of that epoch.
     pub time: Option<Timestamp>,
     /// Its instances, by id.
-    pub instances: ById<LastInstance>,
+    pub instances: Arc<ById<LastInstance>>,
     /// Servers that held their connections, by id.
     pub holders: ById<Holder>,
     /// Whether Client rows listed it.
@@ -36,21 +36,6 @@ pub struct LastGood {
     pub new_instances: bool,
     /// How the connections of its instances ended, by instance id, as far as events report it.
     pub ends: BTreeMap<SmolStr, Recorded<Disconnect>>,
-}
-
-/// An instance in the last epoch that shows it.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct LastInstance {
-    /// Version of the application.
-    pub version: Option<SmolStr>,
-    /// Id of the server that held its connection.
-    pub server: Option<SmolStr>,
-    /// Id of the connection on that server.
-    pub cid: Option<u64>,
-    /// Name of the connection.
-    pub connection: Option<SmolStr>,
-    /// Milliseconds since it connected: a lower bound of its age.
-    pub age_ms: Option<i64>,
 }
 
 /// A server that held connections of instances.
@@ -84,13 +69,10 @@ impl LastGood {
             });
             (id.clone(), holder)
         };
+        let instances = expected.instances.iter().map(|id| (id.clone(), LastInstance::default()));
         Self {
             time: Some(last_seen),
-            instances: expected
-                .instances
-                .iter()
-                .map(|id| (id.clone(), LastInstance::default()))
-                .collect(),
+            instances: Arc::new(instances.collect()),
             holders: expected.servers.iter().map(holder).collect(),
             listed: !expected.servers.is_empty(),
             ..Self::default()
@@ -160,22 +142,24 @@ fn leafs(
 }
 
 /// Updates the instances, and returns whether there are new ones.
-fn update_instances(instances: &mut ById<LastInstance>, service: &Service) -> bool {
+fn update_instances(instances: &mut Arc<ById<LastInstance>>, service: &Service) -> bool {
     if instances.keys().eq(service.instances.keys()) {
-        let all = instances.0.iter_mut().zip(service.instances.values());
+        let all = Arc::make_mut(instances).0.iter_mut().zip(service.instances.values());
         all.for_each(|((_, last), now)| last.update(now));
         return false;
     }
-    let (before, mut has_new) = (std::mem::take(instances), false);
-    let now = service.instances.iter().map(|(id, now)| {
-        let mut last = before.get(id).cloned().unwrap_or_else(|| {
-            has_new = true;
-            LastInstance::default()
+    let has_new = service.instances.keys().any(|id| !instances.contains_key(id));
+    let updated = || {
+        let now = service.instances.iter().map(|(id, now)| {
+            let mut last = instances.get(id).cloned().unwrap_or_default();
+            last.update(now);
+            (id.clone(), last)
         });
-        last.update(now);
-        (id.clone(), last)
-    });
-    *instances = ById(now.collect());
+        Arc::new(ById(now.collect()))
+    };
+    let is_first = instances.is_empty();
+    *instances =
+        if is_first { Arc::clone(service.first_seen.get_or_init(updated)) } else { updated() };
     has_new
 }
 
@@ -211,7 +195,7 @@ impl RememberedService {
             return;
         }
         let LastGood { instances, ends, .. } = &mut self.last_good;
-        for (id, last) in &*instances {
+        for (id, last) in &**instances {
             let (Some(server), Some(cid)) = (&last.server, last.cid) else { continue };
             if let Some(disconnect) = events.disconnects.get(&(server.clone(), cid)) {
                 ends.insert(id.clone(), Recorded { event: disconnect.clone(), epoch });
@@ -226,19 +210,5 @@ impl RememberedService {
                 ends.entry(id.clone()).or_insert_with(|| Recorded { event: event(), epoch });
             }
         }
-    }
-}
-
-impl LastInstance {
-    /// Updates the fields that an epoch has. The others keep their value.
-    fn update(&mut self, now: &Instance) {
-        if now.version.is_some() {
-            self.version.clone_from(&now.version);
-        }
-        let Some(connection) = &now.connection else { return };
-        self.server = Some(connection.server.clone());
-        self.cid = Some(connection.cid);
-        self.connection = connection.name.clone().or(self.connection.take());
-        self.age_ms = connection.uptime_ms.or(self.age_ms);
     }
 }

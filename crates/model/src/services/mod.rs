@@ -17,8 +17,9 @@ use crate::View;
 use crate::clusters::{ClusterTracker, Clusters, TrackedCensus};
 use crate::events::{Events, Farewells};
 use crate::expected::ExpectedService;
+pub use crate::roster::LastInstance;
 use crate::roster::{Roster, Service, ServiceKey};
-pub use memory::{Holder, LastGood, LastInstance};
+pub use memory::{Holder, LastGood};
 
 /// What one epoch says about services and the servers that hold their connections.
 #[derive(Clone, Debug)]

@@ -96,8 +96,10 @@ impl<'a> Body<'a> {
 
     /// Parses the body. Fails if it is not JSON, or not what `T` expects.
     pub fn parse<T: Deserialize<'a>>(&self) -> Result<T, serde_json::Error> {
-        json::parse(self.bytes).or_else(|error| match self.in_whole_line() {
-            Some(raw) if raw.get().len() != self.bytes.len() => serde_json::from_str(raw.get()),
+        serde_json::from_slice(self.bytes).or_else(|error| match self.in_whole_line() {
+            Some(raw) if raw.get().len() != self.bytes.len() => {
+                serde_json::from_slice(raw.get().as_bytes())
+            }
             _ => Err(error),
         })
     }

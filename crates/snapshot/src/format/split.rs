@@ -10,6 +10,7 @@ use memchr::memmem;
 use super::parsed::Parsed;
 use super::reply::{Body, Reply};
 use crate::Endpoint;
+use crate::json::ascii_text;
 
 /// How a reply line begins.
 pub(super) const START: &[u8] = b"{\"reply\":{";
@@ -61,7 +62,7 @@ pub(super) fn reply<'a>(
 }
 
 /// The fields in front of the body, if they are the usual ones in the order of the writer and their
-/// texts have no escapes; and what follows them.
+/// texts are ASCII without escapes; and what follows them.
 fn usual_fields<'a>(
     fields: &'a [u8],
     previous: &mut PreviousLine<'a>,
@@ -120,12 +121,9 @@ impl<'a> Rest<'a> {
     /// Reads a text behind its key, up to the closing quote.
     fn text<const N: usize>(&mut self, key: &[u8; N]) -> Option<&'a str> {
         let behind = self.0.strip_prefix(key)?;
-        let end = memchr::memchr2(b'"', b'\\', behind)?;
-        let (text, rest) = behind.split_at_checked(end)?;
-        let rest = rest.strip_prefix(b"\"")?;
-        // JSON does not allow raw control characters in a string.
-        let text = std::str::from_utf8(text).ok().filter(|_| !has_control_characters(text))?;
-        self.0 = rest;
+        let (text, rest) = behind.split_at_checked(ascii_text(behind)?)?;
+        let text = std::str::from_utf8(text).ok()?;
+        self.0 = rest.get(1..)?;
         Some(text)
     }
 
@@ -135,9 +133,12 @@ impl<'a> Rest<'a> {
         let (mut number, mut rest) = (0_u64, behind);
         while let [digit @ b'0'..=b'9', further @ ..] = rest {
             (number, rest) =
-                (number.checked_mul(10)?.checked_add(u64::from(digit - b'0'))?, further);
+                (number.wrapping_mul(10).wrapping_add(u64::from(digit - b'0')), further);
         }
-        if rest.len() == behind.len() || matches!(behind, [b'0', b'0'..=b'9', ..]) {
+        // Nineteen digits always fit.
+        if !(1..=19).contains(&(behind.len() - rest.len()))
+            || matches!(behind, [b'0', b'0'..=b'9', ..])
+        {
             return None;
         }
         self.0 = rest;
@@ -145,14 +146,9 @@ impl<'a> Rest<'a> {
     }
 }
 
-fn has_control_characters(text: &[u8]) -> bool {
-    // Without a way out in the middle, many bytes are looked at at once.
-    text.iter().fold(u8::MAX, |least, byte| least.min(*byte)) < b' '
-}
-
 #[cfg(test)]
 mod tests {
-    use super::{PreviousLine, has_control_characters, reply, usual_fields};
+    use super::{PreviousLine, ascii_text, reply, usual_fields};
     use crate::format::Line;
     use crate::format::line::Lines;
 
@@ -172,7 +168,7 @@ mod tests {
     fn the_fast_path_reads_what_the_parser_reads() {
         for fields in [
             r#""endpoint":"VARZ","subject":"a.b","source":"N1","account":"APP","arrival_us":7,"rtt_us":0"#,
-            r#""endpoint":"AURAZ","subject":"é","arrival_us":18446744073709551615,"rtt_us":10"#,
+            r#""endpoint":"AURAZ","subject":"e","arrival_us":9999999999999999999,"rtt_us":10"#,
         ] {
             let (plain, rest) =
                 usual_fields(fields.as_bytes(), &mut PreviousLine::default()).unwrap();
@@ -190,6 +186,8 @@ mod tests {
             r#""endpoint":"VARZ","subject":"a","arrival_us":07,"rtt_us":0"#,
             r#""endpoint":"VARZ","subject":"a","arrival_us":7,"rtt_us":0.5"#,
             r#""endpoint":"VARZ","subject":"a","arrival_us":7,"rtt_us":0,"later":1"#,
+            r#""endpoint":"VARZ","subject":"é","arrival_us":7,"rtt_us":0"#,
+            r#""endpoint":"VARZ","subject":"a","arrival_us":18446744073709551616,"rtt_us":0"#,
             r#""subject":"a","endpoint":"VARZ","arrival_us":7,"rtt_us":0"#,
             "\"endpoint\":\"VARZ\",\"subject\":\"a\tb\",\"arrival_us\":7,\"rtt_us\":0",
         ] {
@@ -225,14 +223,20 @@ mod tests {
     }
 
     #[test]
-    fn control_characters_are_found_at_every_position() {
+    fn what_is_not_plain_is_found_at_every_position() {
         for length in 0..20 {
             for at in 0..length {
                 for byte in 0..=u8::MAX {
-                    for filling in [b' ', b'a', 0xFF] {
+                    for filling in [b' ', b'a', 0x7F] {
                         let mut text = vec![filling; length];
                         text[at] = byte;
-                        assert_eq!(has_control_characters(&text), byte < b' ', "{text:?}");
+                        text.push(b'"');
+                        let wanted = match byte {
+                            b'"' => Some(at),
+                            b'\\' | 0..b' ' | 0x80.. => None,
+                            _ => Some(length),
+                        };
+                        assert_eq!(ascii_text(&text), wanted, "{text:?}");
                     }
                 }
             }

@@ -221,10 +221,7 @@ impl<'a> Cursor<'a> {
     /// Passes a text up to a quote or a backslash, and that sign.
     #[inline(always)]
     fn pass_plain(&mut self) -> Option<u8> {
-        // Subtracting sets the highest bit of the first byte that is below the bound.
-        let below = |word: u64, bound: u64| word.wrapping_sub(EACH * bound) & !word & (EACH * 0x80);
-        // With bit 1 turned, the quote comes right behind the control characters.
-        self.pass_until(|word| below(word ^ (EACH * 2), 0x21) | below(word ^ (EACH * 0x5c), 1));
+        self.pass_until(not_plain);
         let sign = self.byte().filter(|sign| *sign >= b' ')?;
         self.at += 1;
         Some(sign)
@@ -245,6 +242,11 @@ impl<'a> Cursor<'a> {
     }
 
     fn unescape(&mut self, quote: usize) -> Option<String> {
+        // Go escapes the wildcard that so many subjects end with.
+        let plain = self.json.get(quote + 1..self.at - 1)?;
+        if self.word(b"u003e\"").is_some() {
+            return Some([plain, ">"].concat());
+        }
         self.skip_escaped()?;
         serde_json::from_str(self.since(quote)).ok()
     }
@@ -258,8 +260,20 @@ impl<'a> Cursor<'a> {
         written.parse().ok().map(Single::Unsigned).or_else(negative).or_else(other)
     }
 
-    #[inline]
+    #[inline(always)]
     fn skip_number(&mut self) -> Option<()> {
+        let start = self.at;
+        // Most numbers are whole, and another field follows them.
+        if (self.pass_if(|byte| byte == b'0') || self.digits().is_some())
+            && matches!(self.byte(), Some(b',' | b'}' | b'\n'))
+        {
+            return Some(());
+        }
+        self.at = start;
+        self.skip_any_number()
+    }
+
+    fn skip_any_number(&mut self) -> Option<()> {
         self.pass_if(|byte| byte == b'-');
         if !self.pass_if(|byte| byte == b'0') {
             self.digits()?;
@@ -298,26 +312,45 @@ impl<'a> Cursor<'a> {
         fits
     }
 
-    /// Looks at eight bytes at a time, and stops at the first one in which `marks` sets a bit. It has to mark
-    /// zeros, which stand for the end.
     #[inline(always)]
     fn pass_until(&mut self, marks: impl Fn(u64) -> u64) {
-        let mut at = self.at;
-        loop {
-            let rest = self.json.as_bytes().get(at..).unwrap_or_default();
-            let word = rest.first_chunk().copied().unwrap_or_else(|| padded(rest));
-            let marked = marks(u64::from_le_bytes(word));
-            if marked != 0 {
-                self.at = at.wrapping_add(marked.trailing_zeros() as usize / 8);
-                return;
-            }
-            at = at.wrapping_add(8);
-        }
+        self.at = first_marked(self.json.as_bytes(), self.at, marks);
     }
 
     #[inline(always)]
     fn byte(&self) -> Option<u8> {
         self.json.as_bytes().get(self.at).copied()
+    }
+}
+
+/// The number of bytes before the quote that ends a text, if they are ASCII without escapes.
+#[inline]
+pub fn ascii_text(rest: &[u8]) -> Option<usize> {
+    let end = first_marked(rest, 0, |word| not_plain(word) | (word & (EACH * 0x80)));
+    (*rest.get(end)? == b'"').then_some(end)
+}
+
+/// Marks the first quote, backslash or control character among eight bytes.
+#[inline(always)]
+fn not_plain(word: u64) -> u64 {
+    // Subtracting sets the highest bit of the first byte that is below the bound.
+    let below = |word: u64, bound: u64| word.wrapping_sub(EACH * bound) & !word & (EACH * 0x80);
+    // With bit 1 turned, the quote comes right behind the control characters.
+    below(word ^ (EACH * 2), 0x21) | below(word ^ (EACH * 0x5c), 1)
+}
+
+/// Looks at eight bytes at a time, and stops at the first one in which `marks` sets a bit. It has to mark
+/// zeros, which stand for the end.
+#[inline(always)]
+fn first_marked(bytes: &[u8], mut at: usize, marks: impl Fn(u64) -> u64) -> usize {
+    loop {
+        let rest = bytes.get(at..).unwrap_or_default();
+        let word = rest.first_chunk().copied().unwrap_or_else(|| padded(rest));
+        let marked = marks(u64::from_le_bytes(word));
+        if marked != 0 {
+            return at.wrapping_add(marked.trailing_zeros() as usize / 8);
+        }
+        at = at.wrapping_add(8);
     }
 }
 

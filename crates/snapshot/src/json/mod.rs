@@ -9,21 +9,13 @@ mod ways;
 
 use serde::Deserialize;
 
-pub use cursor::{Cursor, Single};
+pub use cursor::{Cursor, Single, ascii_text};
 pub use ways::Ways;
 
 /// The bytes as text, if they are UTF-8. Every connection has a `µ` in its round-trip time, and the standard
 /// library is quick only on ASCII.
 pub fn utf8(bytes: &[u8]) -> Option<&str> {
     simdutf8::basic::from_utf8(bytes).ok()
-}
-
-/// Parses a JSON text. Checking once that all of it is UTF-8 is faster than checking each string.
-pub(crate) fn parse<'a, T: Deserialize<'a>>(json: &'a [u8]) -> Result<T, serde_json::Error> {
-    match utf8(json) {
-        Some(text) => serde_json::from_str(text),
-        None => serde_json::from_slice(json),
-    }
 }
 
 /// Parses a JSON text with a [`Cursor`]. If that fails, `serde_json` may still read it, or says why not.

@@ -68,7 +68,8 @@ impl Ways {
     }
 
     /// Passes one of the ways that are known here.
-    #[inline]
+    #[inline(always)]
+    #[expect(clippy::inline_always, reason = "a call takes longer than comparing a name")]
     fn take(&self, json: &mut Cursor<'_>, fork: &Fork) -> Option<&Way> {
         for known in fork {
             let way = self.all.get(usize::from(known.load(Relaxed)).wrapping_sub(1))?.get()?;

@@ -234,9 +234,9 @@ impl<'a> Unparsed<'a> {
     /// Parses the part. A missing part is the default of `T`.
     pub fn parse<T: Default + Deserialize<'a>>(&self) -> Result<T, serde_json::Error> {
         let Some(json) = self.json else { return Ok(T::default()) };
-        json::parse_sound(json).map_or_else(|| json::parse(json), Ok).or_else(|error| {
+        json::parse_sound(json).map_or_else(|| serde_json::from_slice(json), Ok).or_else(|error| {
             match self.in_whole_line() {
-                Some(json) => json::parse(json),
+                Some(json) => serde_json::from_slice(json),
                 None => Err(error),
             }
         })
@@ -248,7 +248,7 @@ impl<'a> Unparsed<'a> {
         let json = self.json?;
         // Inside a JSON string the quotes of `field` would be escaped, so this is a key.
         let head = json.get(..memmem::find(json, field)?)?;
-        json::parse(&[head, b"}"].concat()).ok()
+        json::parse_sound(&[head, b"}"].concat())
     }
 
     /// Finds the part by parsing the whole line, which may have more fields behind it.

@@ -96,7 +96,7 @@ impl<'a> Connection<'a> {
 #[derive(Clone, Debug, Default)]
 pub struct Subscriptions<'a>(pub Vec<Cow<'a, str>>);
 
-fn concerns_services(subject: &str) -> bool {
+pub(super) fn concerns_services(subject: &str) -> bool {
     subject.starts_with("$SRV.") || subject == ">" || subject.starts_with("*.")
 }
 

@@ -12,6 +12,7 @@
 mod account_statz;
 mod accountz;
 mod connz;
+mod connz_ways;
 mod events;
 mod expvarz;
 mod fields;
@@ -35,6 +36,7 @@ pub use accountz::{
     JwtIssue, TierLimits,
 };
 pub use connz::{Connection, Connz, Subscriptions};
+pub use connz_ways::SoundConnz;
 pub use events::{ClientEvent, EventClient};
 pub use expvarz::{Expvarz, MemStats};
 pub use fields::{Field, Fields};

@@ -121,11 +121,15 @@ fn untold(servers: &[ToldRow], replies: &[ToldRow]) -> Option<Hidden> {
     is_missing.then(|| Reason::ServerSilent.into())
 }
 
+/// The accounts that servers list, once for each server.
+fn listed<'a>(view: &View<'a>) -> impl Iterator<Item = &'a SmolStr> {
+    view.accountz().iter().flat_map(|list| &list.accounts)
+}
+
 /// The accounts that any server lists, each with the replies about it by server.
 fn accounts<'a>(view: &View<'a>) -> BTreeMap<SmolStr, BTreeMap<&'a str, ToldRow>> {
-    let listed = view.accountz().iter().flat_map(|list| &list.accounts);
     let mut all: BTreeMap<SmolStr, BTreeMap<&str, ToldRow>> =
-        listed.map(|id| (id.clone(), BTreeMap::new())).into_map();
+        listed(view).map(|id| (id.clone(), BTreeMap::new())).into_map();
     let census = view.census();
     for reply in view.replies::<AccountDetail>() {
         let Some(id) = reply.scope.and_then(|scope| scope.account.clone()) else { continue };
@@ -150,9 +154,8 @@ fn told<T: Table>(census: &Census, id: &str, bare: bool, row: &Row<'_, T>) -> To
 pub(in crate::checks) fn details<'a>(
     view: &View<'a>,
 ) -> BTreeMap<SmolStr, Result<ToldReply<'a, AccountDetail>, Reason>> {
-    let listed = view.accountz().iter().flat_map(|list| &list.accounts);
-    let mut all: BTreeMap<SmolStr, Result<ToldReply<'_, AccountDetail>, Reason>> =
-        listed.map(|id| (id.clone(), Err(unheard(view, &Endpoint::ACCOUNTZ_DETAIL)))).into_map();
+    let why = unheard(view, &Endpoint::ACCOUNTZ_DETAIL);
+    let mut all = listed(view).map(|id| (id.clone(), Err(why))).into_map();
     for reply in view.replies::<AccountDetail>() {
         if let Some(id) = reply.scope.and_then(|scope| scope.account.clone()) {
             all.insert(id, Ok(reply));

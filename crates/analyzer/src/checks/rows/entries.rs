@@ -1,5 +1,6 @@
 //! Everybody of whom there should be a row in an epoch.
 
+use std::cell::LazyCell;
 use std::sync::Arc;
 
 use nats_hindsight_model::View;
@@ -299,8 +300,11 @@ pub(super) fn cite<T: Table>(
     let values = columns.iter().map(|column| (*column, row.cell(column)));
     let values =
         values.filter(|(_, cell)| !matches!(cell, Cell::Absent | Cell::Other | Cell::Block));
+    let own = LazyCell::new(|| row.path());
     let fact = |(column, cell): (&'static Declared, &Cell)| {
-        (column, citation.fact(column.path, cell.to_json(), row.path_of(column)))
+        let is_own = column.table == T::KIND;
+        let path = if is_own { [&own, column.path].concat() } else { row.path_of(column) };
+        (column, citation.fact(column.path, cell.to_json(), path))
     };
     values.map(fact).collect()
 }

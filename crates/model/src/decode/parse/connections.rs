@@ -1,7 +1,7 @@
 //! CONNZ, reduced to the connections that subscribe to `$SRV` or carry a JWT.
 
 use jiff::Timestamp;
-use memchr::memchr2;
+use memchr::{memchr, memchr2};
 use nats_hindsight_snapshot::wire::{Connection, Connz, UserClaims};
 use smol_str::SmolStr;
 
@@ -38,6 +38,9 @@ fn connection(row: &Connection<'_>) -> Option<ConnectionRecord> {
     let mut all_services = false;
     for subject in row.subscriptions() {
         match service_subject(subject) {
+            // Each service is there once for each verb, and most connections have one service.
+            Some(ServiceSubject::Instance(name, id))
+                if announces.iter().take(2).any(|known| *known == (name, id)) => {}
             Some(ServiceSubject::Instance(name, id)) => announces.push((name, id)),
             Some(ServiceSubject::Wildcard) => all_services = true,
             None => {}
@@ -47,7 +50,6 @@ fn connection(row: &Connection<'_>) -> Option<ConnectionRecord> {
     if announces.is_empty() && !all_services && credential.is_none() {
         return None;
     }
-    // Each service is there once for each verb.
     announces.sort_unstable();
     announces.dedup();
     Some(ConnectionRecord {
@@ -119,6 +121,8 @@ fn service_subject(subject: &str) -> Option<ServiceSubject<'_>> {
     }
     let verbs = ["$SRV.PING.", "$SRV.INFO.", "$SRV.STATS."];
     let rest = verbs.iter().find_map(|verb| subject.strip_prefix(verb))?;
-    let (name, id) = rest.split_once('.').unwrap_or((rest, ""));
-    (!id.contains('.')).then_some(ServiceSubject::Instance(name, id))
+    // With AVX-512, comparing an empty text is slow unless it points into another one.
+    let (name, id) = rest.split_at(memchr(b'.', rest.as_bytes()).unwrap_or(rest.len()));
+    let id = id.strip_prefix('.').unwrap_or(id);
+    memchr(b'.', id.as_bytes()).is_none().then_some(ServiceSubject::Instance(name, id))
 }

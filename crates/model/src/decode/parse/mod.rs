@@ -13,8 +13,9 @@ mod text;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, LazyLock};
 
-use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Body, Limits, Reply};
+use nats_hindsight_snapshot::wire::SoundConnz;
+use nats_hindsight_snapshot::{Endpoint, json};
 
 use super::outline::Outlines;
 use crate::rows::tables::connection::open;
@@ -66,6 +67,11 @@ impl Parser<'_> {
             Endpoint::VARZ | Endpoint::STATSZ if port_url(line).is_none() => {
                 self.parse_repeated(line, body).map(server)
             }
+            Endpoint::CONNZ | Endpoint::CONNZ_CLOSED
+                if let Some(reply) = self.parse_connections(line, body) =>
+            {
+                Ok(server(reply))
+            }
             _ => self.parse_server(line, body).map(server),
         };
         parsed.unwrap_or_else(ParsedReply::unreadable)
@@ -97,6 +103,19 @@ impl Parser<'_> {
             });
         }
         reply
+    }
+
+    /// Parses a page of connections, if it is sound. No column stands in the details of subscriptions.
+    fn parse_connections(&self, line: &Reply<'_>, body: &Body<'_>) -> Option<ServerReply> {
+        if self.rows_only || port_url(line).is_some() {
+            return None;
+        }
+        let read = SoundConnz::read(json::utf8(body.bytes())?)?;
+        let mut reply = servers::connections(&read)?;
+        if self.layout.wants(&line.endpoint) {
+            reply = self.with_rows(reply, line, &Body::new(read.without_details().as_bytes()));
+        }
+        Some(reply).filter(|reply| reply.unreadable.is_none())
     }
 
     fn parse_server(&self, line: &Reply<'_>, body: &Body<'_>) -> Result<ServerReply, String> {

@@ -24,6 +24,11 @@ pub(crate) enum ParsedReply {
 }
 
 impl ParsedReply {
+    /// Whether it is a reply of a server, and all of it could be read.
+    pub(crate) fn is_sound(&self) -> bool {
+        matches!(self, Self::Server(reply) if reply.unreadable.is_none())
+    }
+
     pub(crate) fn unreadable(why: impl Into<Arc<str>>) -> Self {
         Self::Unreadable(why.into())
     }

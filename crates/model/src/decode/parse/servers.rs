@@ -4,7 +4,7 @@ use std::sync::{Arc, LazyLock, OnceLock};
 
 use nats_hindsight_snapshot::format::{Body, Reply};
 use nats_hindsight_snapshot::wire::{
-    self, Accountz, BareReply, Envelope, Leafz, Routez, Statsz, Varz,
+    self, Accountz, BareReply, Envelope, Leafz, Routez, SoundConnz, Statsz, Varz,
 };
 use nats_hindsight_snapshot::{Endpoint, json};
 use serde::Deserialize;
@@ -38,9 +38,15 @@ pub(super) fn parse(
         Endpoint::ROUTEZ => read(body, bare, routez),
         Endpoint::ACCOUNTZ => read(body, bare, accountz),
         Endpoint::LEAFZ => read(body, bare, leafz),
-        Endpoint::CONNZ | Endpoint::CONNZ_CLOSED => read(body, bare, connections::page),
+        Endpoint::CONNZ | Endpoint::CONNZ_CLOSED => read_any(body, bare, connections::page),
         _ => return None,
     })
+}
+
+/// The records of a page of connections that was read already.
+pub(super) fn connections(read: &SoundConnz<'_>) -> Option<ServerReply> {
+    let server = sender(read.server.as_ref()).ok()?;
+    Some(reply(server, Some(Ok(&read.page)), |server, page| connections::page(server, page)))
 }
 
 /// Reads the sender of a reply and its rows in one pass.
@@ -109,8 +115,20 @@ fn parse_varz(
     Ok(reply)
 }
 
-/// Reads the sender of a reply, and its content as `T`.
+/// Reads the sender of a reply, and its content as `T`. If it is sound, that takes one pass.
 fn read<'a, T: Deserialize<'a>>(
+    body: &Body<'a>,
+    bare: bool,
+    make: impl FnOnce(&ServerIdentity, &T) -> Content,
+) -> Result<ServerReply, String> {
+    let sound = (!bare).then(|| json::parse_sound::<Envelope<'a, T>>(body.bytes()));
+    let Some(envelope) = sound.flatten() else { return read_any(body, bare, make) };
+    let content = envelope.data.or(envelope.statsz).filter(|_| envelope.error.is_none());
+    Ok(reply(sender(envelope.server.as_ref())?, content.map(Ok), make))
+}
+
+/// The same in two passes, because a reply that cannot be read still proves that its server answered.
+fn read_any<'a, T: Deserialize<'a>>(
     body: &Body<'a>,
     bare: bool,
     make: impl FnOnce(&ServerIdentity, &T) -> Content,
@@ -119,16 +137,10 @@ fn read<'a, T: Deserialize<'a>>(
         let server = port_sender(body)?;
         return Ok(reply(server, Some(body.parse().map_err(|error| error.to_string())), make));
     }
-    // Envelope and reply are read in one pass. Only if that fails it takes two, because a reply
-    // that cannot be read still proves that its server answered.
-    if let Some(envelope) = json::parse_sound::<Envelope<'a, T>>(body.bytes()) {
-        let content = envelope.data.or(envelope.statsz).filter(|_| envelope.error.is_none());
-        return Ok(reply(sender(envelope.server.as_ref())?, content.map(Ok), make));
-    }
     let envelope: Envelope<'a, &'a RawValue> = body.parse().map_err(|error| error.to_string())?;
     let content = envelope.data.or(envelope.statsz).filter(|_| envelope.error.is_none());
-    let content =
-        content.map(|raw| serde_json::from_str(raw.get()).map_err(|error| error.to_string()));
+    let content = content
+        .map(|raw| serde_json::from_slice(raw.get().as_bytes()).map_err(|error| error.to_string()));
     Ok(reply(sender(envelope.server.as_ref())?, content, make))
 }
 

@@ -6,6 +6,7 @@ use std::sync::{Arc, LazyLock};
 use memchr::memmem::Finder;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Body, Reply};
+use nats_hindsight_snapshot::json::ascii_text;
 use nats_hindsight_snapshot::wire::{
     Lenient, REPLY_TYPE_PREFIX, ServiceEndpoint, ServiceMetadata, ServiceOutline,
 };
@@ -78,14 +79,13 @@ pub(super) fn parse(
     Ok((SmolStr::new(id), reply))
 }
 
-/// Cuts a body before and behind an id, if the first field `id` has it as a text without escapes.
+/// Cuts a body before and behind an id, if the first field `id` has it as ASCII without escapes.
 fn around<'a>(id: &str, body: &'a [u8]) -> Option<[&'a [u8]; 3]> {
     static FIELD: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(b"\"id\":"));
     let value = body.get(FIELD.find(body)? + FIELD.needle().len()..)?;
     let text = value.trim_ascii_start().strip_prefix(b"\"")?;
-    let (found, after) = text.split_at_checked(id.len())?;
-    let is_plain = id.bytes().fold(true, |all, byte| all & !matches!(byte, b'"' | b'\\' | 0..b' '));
-    let is_id = is_plain && !id.is_empty() && found == id.as_bytes();
+    let (found, after) = text.split_at_checked(ascii_text(text)?)?;
+    let is_id = !id.is_empty() && found == id.as_bytes();
     is_id.then(|| [&body[..body.len() - text.len()], found, after])
 }
 

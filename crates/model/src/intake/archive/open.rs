@@ -1,12 +1,9 @@
 //! Opens an input that is not a snapshot: an archive, or a text with saved replies.
 
 use std::io;
-use std::panic::resume_unwind;
 use std::sync::Arc;
-use std::thread;
 
 use nats_hindsight_bundle::{Container, Reader};
-use nats_hindsight_snapshot::Digest;
 use nats_hindsight_snapshot::format::source::read_up_to;
 use nats_hindsight_snapshot::format::{Limits, ReadAt};
 
@@ -15,18 +12,16 @@ use super::gathered;
 use super::problem::of_archive;
 use super::saved::{SavedReply, find_saved};
 use crate::intake::detect::{FileKind, detect, is_snapshot_name};
+use crate::intake::digest::InputDigest;
 use crate::intake::input::InputSource;
 use crate::intake::problem::Problem;
-
-/// Bytes that are hashed at a time.
-const CHUNK: usize = 1 << 20;
 
 /// The contents of an input that is not a snapshot.
 #[derive(Debug, Default)]
 pub(in crate::intake) struct Contents {
     /// `archive`, `bundle` or `replies`.
     pub(in crate::intake) kind: &'static str,
-    pub(in crate::intake) digest: String,
+    pub(in crate::intake) digest: InputDigest,
     pub(in crate::intake) bytes: u64,
     pub(in crate::intake) epochs: Vec<Assembled>,
     pub(in crate::intake) saved: Vec<SavedReply>,
@@ -43,16 +38,16 @@ pub(in crate::intake) fn open_container(
     unpack: bool,
     limits: &Limits,
 ) -> io::Result<Option<Contents>> {
-    let Some(container) = Container::open(source, limits)? else { return Ok(None) };
+    let digest = InputDigest::begin(input)?;
+    let container = match Container::open(source, limits) {
+        Ok(Some(container)) => container,
+        // Otherwise a folder of other files would leave a thread behind for each.
+        other => return digest.wait().and(other).map(|_| None),
+    };
     let mut reader = Reader::new(&container, source);
-    // Hashing the whole file takes as long as reading its contents.
-    let (digest, (epochs, problems)) = thread::scope(|scope| {
-        let digest = scope.spawn(|| digest(source));
-        let found = gathered::assemble(input, &container, &mut reader, limits);
-        (digest.join(), found)
-    });
-    let (digest, bytes) = digest.unwrap_or_else(|panic| resume_unwind(panic))?;
-    let contents = Contents { digest, bytes, epochs, problems, ..Contents::default() };
+    let (epochs, problems) = gathered::assemble(input, &container, &mut reader, limits);
+    let contents =
+        Contents { digest, bytes: source.size()?, epochs, problems, ..Contents::default() };
     if !contents.epochs.is_empty() || !contents.problems.is_empty() {
         return Ok(Some(Contents { kind: "archive", ..contents }));
     }
@@ -129,19 +124,6 @@ pub(in crate::intake) fn open_text(
         );
         problems.push(input.problem("limit", text));
     }
-    let (kind, digest) = ("replies", digest.to_owned());
+    let (kind, digest) = ("replies", InputDigest::Known(digest.to_owned()));
     Ok(Some(Contents { kind, digest, bytes, saved, problems, ..Contents::default() }))
-}
-
-/// Digest and number of the bytes of an input.
-fn digest(source: &dyn ReadAt) -> io::Result<(String, u64)> {
-    let (mut hasher, mut chunk, mut at) = (Digest::default(), Vec::new(), 0_u64);
-    loop {
-        read_up_to(source, at, CHUNK, &mut chunk)?;
-        if chunk.is_empty() {
-            return Ok((format!("sha256:{}", hasher.finish()), at));
-        }
-        hasher.update(&chunk);
-        at += chunk.len() as u64;
-    }
 }

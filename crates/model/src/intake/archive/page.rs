@@ -1,11 +1,13 @@
 //! One page of an archive, or one saved reply, and how it becomes a reply of the epoch.
 
 use std::borrow::Cow;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
+use memchr::memmem::Finder;
 use nats_hindsight_bundle::{self as bundle, Reader, document};
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Body, ExtraFields, Reply, UNTIMED};
+use nats_hindsight_snapshot::json::{Cursor, utf8};
 use nats_hindsight_snapshot::lines::FilterLine;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -85,11 +87,12 @@ impl<'a> Page<'a> {
         self.sender.and_then(|sender| sender.id.as_deref())
     }
 
-    /// Reads the page and decodes the reply in it.
+    /// Reads the page and decodes the reply in it. `is_sound` says whether the decoder has checked all of a reply.
     pub(super) fn read<T>(
         &self,
         reader: Option<&mut Reader<'_>>,
-        decode: impl FnOnce(&Reply<'_>) -> T,
+        decode: impl Fn(&Reply<'_>) -> T,
+        is_sound: Option<impl Fn(&T) -> bool>,
     ) -> Result<(Detail, T), PageError> {
         let bytes: &[u8] = match (self.bytes, reader) {
             (PageBytes::Held(bytes), _) => bytes,
@@ -98,6 +101,16 @@ impl<'a> Page<'a> {
             }
             (PageBytes::Entry(_), None) => return Err(PageError::ArchiveLost),
         };
+        let decode = |body: &[u8], detail| {
+            (detail, decode(&Reply { body: Some(Body::new(body)), ..self.reply(detail) }))
+        };
+        if let Some(is_sound) = is_sound
+            && let Some(read) =
+                self.unchecked_account(bytes).map(|body| decode(&body, Detail::Full))
+            && is_sound(&read.1)
+        {
+            return Ok(read);
+        }
         let body = self.in_envelope(bytes)?;
         // A list of one account never has subscriptions, so there is no need to look for them.
         let of_server = self.kind.endpoint == Endpoint::CONNZ && self.account.is_none();
@@ -106,8 +119,14 @@ impl<'a> Page<'a> {
         } else {
             Detail::Full
         };
-        let reply = Reply { body: Some(Body::new(&body)), ..self.reply(detail) };
-        Ok((detail, decode(&reply)))
+        Ok(decode(&body, detail))
+    }
+
+    /// An account in the envelope of ACCOUNTZ, without a pass over it. There is one for each account and server.
+    fn unchecked_account(&self, bytes: &[u8]) -> Option<Vec<u8>> {
+        let sender =
+            self.sender.filter(|sender| sender.id.is_some() && self.is_bare_account(bytes))?;
+        Some(wrap_account(sender, data_of(bytes)?))
     }
 
     /// The reply without its body.
@@ -162,8 +181,8 @@ impl<'a> Page<'a> {
     /// Whether it is an account as INFO tells it, which `nats audit gather` asks for. ACCOUNTZ has the same
     /// under `account_detail`.
     fn is_bare_account(&self, bytes: &[u8]) -> bool {
-        self.kind.endpoint == Endpoint::ACCOUNTZ_DETAIL
-            && memchr::memmem::find(bytes, b"\"account_detail\"").is_none()
+        static DETAIL: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(b"\"account_detail\""));
+        self.kind.endpoint == Endpoint::ACCOUNTZ_DETAIL && DETAIL.find(bytes).is_none()
     }
 }
 
@@ -174,6 +193,23 @@ fn begins_with_server(bytes: &[u8]) -> bool {
     let rest = rest.and_then(|rest| rest.strip_prefix(b"\"server\""));
     let rest = rest.map(<[u8]>::trim_ascii_start).and_then(|rest| rest.strip_prefix(b":"));
     rest.is_some_and(|rest| rest.trim_ascii_start().starts_with(b"{"))
+}
+
+/// The reply in a usual envelope, unchecked.
+fn data_of(envelope: &[u8]) -> Option<&str> {
+    static AGAIN: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(b"\"data\""));
+    let text = utf8(envelope)?;
+    let mut json = Cursor::new(text);
+    let field = |json: &mut Cursor<'_>, before: u8, name: &str| {
+        json.pass(before)?;
+        json.text().filter(|found| found == name)?;
+        json.pass(b':')
+    };
+    field(&mut json, b'{', "server")?;
+    json.skip()?;
+    field(&mut json, b',', "data")?;
+    let data = text.get(json.position()..)?.trim_ascii_end().strip_suffix('}')?;
+    AGAIN.find(data.as_bytes()).is_none().then_some(data)
 }
 
 /// Whether a list of connections has their subscriptions: CONNZ leaves them out unless it is asked

@@ -1,14 +1,14 @@
 //! Reads the pages of one epoch on several threads, and returns their replies in order.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::mem::take;
+use std::sync::{Mutex, PoisonError};
 use std::vec;
 
 use nats_hindsight_bundle::{CompactEntries, Container, Reader};
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Line, ReadAt};
 use nats_hindsight_snapshot::lines::{CaptureLine, Status};
-use rayon::prelude::*;
 
 use super::epoch::ArchiveEpoch;
 use super::page::{Detail, Page, PageBytes, PageError};
@@ -29,15 +29,25 @@ const PER_THREAD: usize = 32;
 type ReadPage<T> = Result<(Detail, Vec<T>), PageError>;
 
 /// Reads the wanted pages of one epoch.
-pub(in crate::intake) struct ArchiveReader<'a> {
-    uuid: &'a str,
-    input: &'a InputSource,
+pub(in crate::intake) struct ArchiveReader<'a, T> {
     archive: Option<OpenArchive>,
-    /// The wanted pages, and how many of them were read.
+    /// The wanted pages, and how many of them were returned.
     pages: Vec<Page<'a>>,
     done: usize,
+    /// What was read of the pages behind these.
+    ahead: Vec<ReadPage<T>>,
     /// The wanted requests, which are returned behind all pages.
     captures: vec::IntoIter<&'a CaptureLine>,
+    threads: usize,
+    /// Whether the decoder has checked all of a reply, if it can tell.
+    pub(in crate::intake) is_sound: Option<fn(&T) -> bool>,
+    flaws: Flaws<'a>,
+}
+
+/// What is wrong with the pages of an epoch that were returned.
+struct Flaws<'a> {
+    uuid: &'a str,
+    input: &'a InputSource,
     /// Requests whose replies turned out to lack something, by endpoint and server.
     lacking: BTreeMap<(&'a Endpoint, Option<&'a str>), Status>,
     problems: Vec<Problem>,
@@ -49,8 +59,8 @@ struct OpenArchive {
     source: Box<dyn ReadAt>,
 }
 
-impl<'a> ArchiveReader<'a> {
-    /// Reads the pages whose endpoint is wanted.
+impl<'a, T: Send> ArchiveReader<'a, T> {
+    /// Reads the pages whose endpoint is wanted, on all threads of the pool that this is called in.
     pub(in crate::intake) fn new(
         epoch: &'a ArchiveEpoch,
         uuid: &'a str,
@@ -68,13 +78,26 @@ impl<'a> ArchiveReader<'a> {
                 .map_err(|error| problems.push(epoch.input.unreadable(&error).of_epoch(uuid)))
                 .ok()
         });
-        let (captures, lacking) = (captures.into_iter(), BTreeMap::new());
-        Self { uuid, input: &epoch.input, archive, pages, done: 0, captures, lacking, problems }
+        let flaws = Flaws { uuid, input: &epoch.input, lacking: BTreeMap::new(), problems };
+        let (captures, threads) = (captures.into_iter(), rayon::current_num_threads());
+        Self {
+            archive,
+            pages,
+            done: 0,
+            ahead: Vec::new(),
+            captures,
+            threads,
+            is_sound: None,
+            flaws,
+        }
     }
 
-    /// The replies of the next pages, decoded; behind all of them, how the requests went. All
-    /// threads of the pool that this is called in read pages.
-    pub(in crate::intake) fn next_lines<T: Send>(
+    pub(in crate::intake) fn set_threads(&mut self, threads: usize) {
+        self.threads = threads.max(1);
+    }
+
+    /// The replies of the next pages, decoded; behind all of them, how the requests went.
+    pub(in crate::intake) fn next_lines(
         &mut self,
         decode: &Decode<'_, T>,
         each: &mut OnLine<'_, T>,
@@ -83,56 +106,67 @@ impl<'a> ArchiveReader<'a> {
             self.next_replies(decode, each);
             return true;
         }
-        self.captures.next().map(|next| each(capture(next, &self.lacking))).is_some()
+        self.captures.next().map(|next| each(capture(next, &self.flaws.lacking))).is_some()
     }
 
-    fn next_replies<T: Send>(&mut self, decode: &Decode<'_, T>, each: &mut OnLine<'_, T>) {
-        let (pages, archive) = (&self.pages[self.done..], self.archive.as_ref());
-        let stretches = stretches(pages, archive, rayon::current_num_threads() * PER_THREAD);
-        let reader =
-            || archive.map(|archive| Reader::new(&archive.container, archive.source.as_ref()));
+    /// Gives the replies that were read ahead to `each`, while other threads begin with the next pages.
+    fn next_replies(&mut self, decode: &Decode<'_, T>, each: &mut OnLine<'_, T>) {
+        let (ahead, archive) = (take(&mut self.ahead), self.archive.as_ref());
+        let (pages, further) = self.pages[self.done..].split_at(ahead.len());
+        let stretches = stretches(further, archive, self.threads * PER_THREAD);
+        let mut read: Vec<Vec<ReadPage<T>>> = stretches.iter().map(|_| Vec::new()).collect();
         // Each thread keeps its buffers, and takes the next stretch that is left.
-        let next = AtomicUsize::new(0);
-        let read_stretches = |_| {
-            let (mut reader, mut done) = (reader(), Vec::new());
-            loop {
-                let at = next.fetch_add(1, Ordering::Relaxed);
-                let Some(pages) = stretches.get(at) else { return done };
-                let read = |page: &Page<'_>| page.read(reader.as_mut(), |reply| decode(&[reply]));
-                done.push((at, pages.iter().map(read).collect::<Vec<ReadPage<T>>>()));
+        let left = Mutex::new(stretches.iter().zip(&mut read));
+        let next = || left.lock().unwrap_or_else(PoisonError::into_inner).next();
+        let is_sound = self.is_sound.map(|is| move |all: &Vec<T>| all.iter().all(is));
+        let read_stretches = || {
+            let mut reader = archive.map(|open| Reader::new(&open.container, open.source.as_ref()));
+            while let Some((pages, into)) = next() {
+                let read = |page: &Page<'_>| {
+                    page.read(reader.as_mut(), |reply| decode(&[reply]), is_sound)
+                };
+                into.extend(pages.iter().map(read));
             }
         };
-        let threads = rayon::current_num_threads().min(stretches.len());
-        let read: Vec<_> = (0..threads).into_par_iter().map(read_stretches).collect();
-        let mut read: Vec<_> = read.into_iter().flatten().collect();
-        read.order_by_key(|(at, _)| *at);
-        for (page, read) in pages.iter().zip(read.into_iter().flat_map(|(_, read)| read)) {
-            self.done += 1;
-            let request = (&page.kind.endpoint, page.target());
-            match read {
-                Ok((detail, decoded)) => {
-                    if detail == Detail::WithoutSubscriptions {
-                        self.lacking.entry(request).or_insert(Status::Partial);
-                    }
-                    for value in decoded {
-                        each(ReadLine::Reply(&page.reply(detail), value));
-                    }
-                }
-                Err(error) => {
-                    // A page with one stream is not the reply to a request to the server.
-                    if !page.kind.of_stream {
-                        self.lacking.insert(request, Status::Malformed);
-                    }
-                    self.problems.push(error.problem(self.input, page).of_epoch(self.uuid));
-                }
+        rayon::in_place_scope(|scope| {
+            for _ in 1..self.threads.min(stretches.len()) {
+                scope.spawn(|_| read_stretches());
             }
-        }
+            pages.iter().zip(ahead).for_each(|(page, read)| self.flaws.give(page, read, each));
+            read_stretches();
+        });
+        self.done += pages.len();
+        self.ahead = read.into_iter().flatten().collect();
     }
 
     /// Problems of the pages that were read.
     pub(in crate::intake) fn problems(mut self) -> Vec<Problem> {
-        self.problems.order();
-        self.problems
+        self.flaws.problems.order();
+        self.flaws.problems
+    }
+}
+
+impl<'a> Flaws<'a> {
+    /// Gives the replies of a page to `each`, and notes what it lacks.
+    fn give<T>(&mut self, page: &Page<'a>, read: ReadPage<T>, each: &mut OnLine<'_, T>) {
+        let request = (&page.kind.endpoint, page.target());
+        match read {
+            Ok((detail, decoded)) => {
+                if detail == Detail::WithoutSubscriptions {
+                    self.lacking.entry(request).or_insert(Status::Partial);
+                }
+                for value in decoded {
+                    each(ReadLine::Reply(&page.reply(detail), value));
+                }
+            }
+            Err(error) => {
+                // A page with one stream is not the reply to a request to the server.
+                if !page.kind.of_stream {
+                    self.lacking.insert(request, Status::Malformed);
+                }
+                self.problems.push(error.problem(self.input, page).of_epoch(self.uuid));
+            }
+        }
     }
 }
 

@@ -1,0 +1,80 @@
+//! The digest of an archive, which takes longer than opening the archive.
+
+use std::io;
+use std::panic::resume_unwind;
+use std::sync::{Arc, LazyLock};
+use std::thread::{self, JoinHandle};
+
+use nats_hindsight_snapshot::Digest;
+use nats_hindsight_snapshot::format::ReadAt;
+use nats_hindsight_snapshot::format::source::read_up_to;
+
+use super::input::{Input, InputSource};
+use crate::order::Order as _;
+
+/// Bytes that are hashed at a time. They should stay in the cache of the processor.
+const CHUNK: usize = 128 << 10;
+
+/// The digest of an input, or the thread that makes it.
+#[derive(Debug)]
+pub(super) enum InputDigest {
+    Known(String),
+    Begun(JoinHandle<io::Result<String>>),
+}
+
+impl Default for InputDigest {
+    fn default() -> Self {
+        Self::Known(String::new())
+    }
+}
+
+impl InputDigest {
+    pub(super) fn begin(input: &Arc<InputSource>) -> io::Result<Self> {
+        let input = Arc::clone(input);
+        thread::Builder::new().spawn(move || digest(input.open()?.as_ref())).map(Self::Begun)
+    }
+
+    pub(super) fn wait(self) -> io::Result<String> {
+        match self {
+            Self::Known(digest) => Ok(digest),
+            Self::Begun(thread) => thread.join().unwrap_or_else(|panic| resume_unwind(panic)),
+        }
+    }
+}
+
+/// An [`Input`] whose digest may still be in the making.
+#[derive(Debug)]
+pub(super) struct ListedInput {
+    pub(super) path: String,
+    pub(super) digest: InputDigest,
+    pub(super) kind: &'static str,
+    pub(super) bytes: u64,
+}
+
+/// Inputs, by digest and path. The first look at them waits for their digests.
+pub type Inputs = LazyLock<Vec<Input>, Box<dyn FnOnce() -> Vec<Input> + Send>>;
+
+pub(super) fn inputs(listed: Vec<ListedInput>) -> Inputs {
+    let input = |ListedInput { path, digest, kind, bytes }| {
+        // Pages that could not be read have problems of their own.
+        let digest = digest.wait().unwrap_or_else(|error| format!("unknown: {error}"));
+        Input { path, digest, kind, bytes }
+    };
+    LazyLock::new(Box::new(move || {
+        let mut inputs: Vec<Input> = listed.into_iter().map(input).collect();
+        inputs.order_by(|a, b| (&a.digest, &a.path).cmp(&(&b.digest, &b.path)));
+        inputs
+    }))
+}
+
+fn digest(source: &dyn ReadAt) -> io::Result<String> {
+    let (mut hasher, mut chunk, mut at) = (Digest::default(), Vec::new(), 0_u64);
+    loop {
+        read_up_to(source, at, CHUNK, &mut chunk)?;
+        if chunk.is_empty() {
+            return Ok(format!("sha256:{}", hasher.finish()));
+        }
+        hasher.update(&chunk);
+        at += chunk.len() as u64;
+    }
+}

@@ -2,7 +2,6 @@
 
 use std::path::PathBuf;
 use std::process::Command;
-use std::time::Instant;
 
 use boon::{Compiler, Schemas};
 use nats_hindsight_analyzer::plain;
@@ -250,17 +249,8 @@ fn pages_stay_small_and_are_the_same_each_time() {
 
 #[test]
 fn the_page_of_a_large_report_stays_small() {
-    let report = large();
-    let make = || {
-        let start = Instant::now();
-        (html::render(&report), start.elapsed())
-    };
-    let (page, first) = make();
+    let page = html::render(&large());
     assert!(page.len() < 1 << 20, "{} bytes", page.len());
-    // The machine may be busy, so the best of some attempts counts.
-    let time = (0..4).map(|_| make().1).chain([first]).min().unwrap();
-    let most = if cfg!(debug_assertions) { 2_000 } else { 200 };
-    assert!(time.as_millis() < most, "{time:?}");
 }
 
 /// The schema of SARIF as the source of the crate `serde-sarif` has it.

@@ -6,12 +6,14 @@
 //! a value, is unreadable, or does not exist there.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_snapshot::format::Body;
 use nats_hindsight_snapshot::wire::{Envelope, Field, Fields};
 use serde_json::Value;
 use serde_json::value::RawValue;
+use smol_str::{SmolStr, format_smolstr};
 
 use crate::version::generation;
 
@@ -144,10 +146,10 @@ pub struct ComparableSetting {
     /// Position in [`SETTINGS`]; feature flags come last.
     rank: usize,
     /// Path in VARZ.
-    pub path: String,
+    pub path: SmolStr,
     /// The releases whose servers can be compared: `2.12` for 2.12 up to the next change, a whole
     /// version for feature flags, `None` for all releases.
-    pub within: Option<String>,
+    pub within: Option<SmolStr>,
 }
 
 impl ComparableSetting {
@@ -174,11 +176,14 @@ pub enum SettingValue {
     Unreadable,
 }
 
+/// Settings with their values.
+pub type SettingValues = BTreeMap<ComparableSetting, SettingValue>;
+
 /// The settings of one server.
 #[derive(Clone, Debug, Default)]
 pub struct Settings {
     /// The settings that exist for this server.
-    pub values: BTreeMap<ComparableSetting, SettingValue>,
+    pub values: Arc<SettingValues>,
     /// When the server started or last reloaded its configuration, by its own clock.
     pub loaded: Option<Timestamp>,
     /// The server's clock.
@@ -206,19 +211,19 @@ impl Settings {
         let mut values = BTreeMap::new();
         for (rank, setting) in SETTINGS.iter().enumerate() {
             if let Some((within, value)) = read(setting, varz, version.as_deref()) {
-                let path = setting.path.to_owned();
+                let path = SmolStr::new_static(setting.path);
                 values.insert(ComparableSetting { rank, path, within }, value);
             }
         }
         add_flags(varz, version, &mut values);
-        let time = |path| text(varz.get(path)).and_then(|text| text.parse().ok());
-        Self { values, loaded: time("config_load_time"), now: time("now") }
+        let time = |path| text(varz.get(path)).and_then(|text| crate::time::parse(&text));
+        Self { values: Arc::new(values), loaded: time("config_load_time"), now: time("now") }
     }
 }
 
-fn text(field: Field<'_>) -> Option<String> {
+fn text(field: Field<'_>) -> Option<SmolStr> {
     let Field::Sent(raw) = field else { return None };
-    let text: String = serde_json::from_str(raw.get()).ok()?;
+    let text: SmolStr = serde_json::from_str(raw.get()).ok()?;
     (!text.is_empty() && text.len() <= MAX_TEXT).then_some(text)
 }
 
@@ -228,7 +233,7 @@ fn read(
     setting: &Setting,
     varz: &Fields<'_>,
     version: Option<&str>,
-) -> Option<(Option<String>, SettingValue)> {
+) -> Option<(Option<SmolStr>, SettingValue)> {
     let mut value = match varz.get(setting.path) {
         Field::Missing if setting.always => SettingValue::Unreadable,
         Field::Missing => SettingValue::Known(zero(setting.unit)),
@@ -247,7 +252,7 @@ fn read(
     // Without a version, a missing field may mean anything.
     let Some(version) = version else { return Some((None, SettingValue::Unreadable)) };
     let (major, minor, _) = generation(setting.generations, version)?;
-    Some((Some(format!("{major}.{minor}")), value))
+    Some((Some(format_smolstr!("{major}.{minor}")), value))
 }
 
 /// The value of a setting that a server omits.
@@ -276,11 +281,7 @@ fn parse(unit: Unit, raw: &RawValue) -> SettingValue {
 
 /// Adds the feature flags. Their defaults change with the release, so each is compared only among
 /// servers of the same version.
-fn add_flags(
-    varz: &Fields<'_>,
-    version: Option<String>,
-    values: &mut BTreeMap<ComparableSetting, SettingValue>,
-) {
+fn add_flags(varz: &Fields<'_>, version: Option<SmolStr>, values: &mut SettingValues) {
     let rank = SETTINGS.len();
     let flags = match varz.get(FEATURE_FLAGS) {
         Field::Missing => return,
@@ -288,14 +289,14 @@ fn add_flags(
         Field::Sent(raw) => serde_json::from_str::<Fields<'_>>(raw.get()).ok(),
         Field::Unreadable => None,
     };
-    let plausible = flags.filter(|flags| flags.iter().count() <= MAX_FLAGS);
+    let plausible = flags.as_ref().map(Fields::by_name).filter(|flags| flags.len() <= MAX_FLAGS);
     let (Some(flags), Some(version)) = (plausible, version) else {
-        let all = ComparableSetting { rank, path: FEATURE_FLAGS.to_owned(), within: None };
+        let all = ComparableSetting { rank, path: FEATURE_FLAGS.into(), within: None };
         values.insert(all, SettingValue::Unreadable);
         return;
     };
-    for (name, raw) in flags.iter().filter(|(name, _)| name.len() <= MAX_TEXT) {
-        let path = format!("{FEATURE_FLAGS}.{name}");
+    for (name, raw) in flags.into_iter().filter(|(name, _)| name.len() <= MAX_TEXT) {
+        let path = format_smolstr!("{FEATURE_FLAGS}.{name}");
         let within = Some(version.clone());
         values.insert(ComparableSetting { rank, path, within }, parse(Unit::Flag, raw));
     }

@@ -48,7 +48,7 @@ fn check(version: &'static str) {
     let fields: Fields<'_> = serde_json::from_str(&varz).unwrap();
     let settings = Settings::from_varz(&fields);
     assert!(settings.age_ms().is_some());
-    for (setting, stated) in &settings.values {
+    for (setting, stated) in &*settings.values {
         assert!(matches!(stated, SettingValue::Known(_)), "{} is {stated:?}", setting.path);
     }
     let stated: Vec<&str> = settings.values.keys().map(|setting| setting.path.as_str()).collect();

@@ -4,7 +4,11 @@ use super::*;
 fn read_all(text: &str) -> BTreeMap<String, (Option<String>, SettingValue)> {
     let varz: Fields<'_> = serde_json::from_str(text).unwrap();
     let values = Settings::from_varz(&varz).values;
-    values.into_iter().map(|(setting, value)| (setting.path, (setting.within, value))).collect()
+    let read = |(setting, value): (&ComparableSetting, &SettingValue)| {
+        let within = setting.within.as_deref().map(str::to_owned);
+        (setting.path.to_string(), (within, value.clone()))
+    };
+    values.iter().map(read).collect()
 }
 
 fn read_one(text: &str, path: &str) -> Option<SettingValue> {

@@ -1,9 +1,10 @@
 //! What led to a difference: which servers changed a setting, and who left.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use jiff::{SignedDuration, Timestamp};
-use nats_hindsight_model::settings::{ComparableSetting, SettingValue, Settings};
+use nats_hindsight_model::settings::{ComparableSetting, SettingValue, SettingValues, Settings};
 use serde_json::Value;
 use smol_str::SmolStr;
 
@@ -24,6 +25,8 @@ type Values = BTreeMap<ComparableSetting, Value>;
 /// The settings of one seat, and when it loaded those that changed since all last agreed.
 #[derive(Default)]
 struct SeatHistory {
+    /// What it stated last. `values` also has those that cannot be read any more.
+    stated: Arc<SettingValues>,
     values: Values,
     changed: BTreeMap<ComparableSetting, Timestamp>,
 }
@@ -111,7 +114,11 @@ impl History {
 
 impl SeatHistory {
     fn update(&mut self, settings: &Settings, loaded: Timestamp) {
-        for (setting, stated) in &settings.values {
+        if self.stated == settings.values {
+            return;
+        }
+        self.stated = Arc::clone(&settings.values);
+        for (setting, stated) in &*settings.values {
             let SettingValue::Known(value) = stated else { continue };
             let before = self.values.insert(setting.clone(), value.clone());
             if before.is_some_and(|before| before != *value) {

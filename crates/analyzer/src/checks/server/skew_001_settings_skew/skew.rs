@@ -44,13 +44,16 @@ impl<'a> Skew<'a> {
             differences: Vec::new(),
             unseen: BTreeMap::new(),
         };
+        if skew.all_agree() {
+            return skew;
+        }
         let mut by_setting: BTreeMap<&ComparableSetting, Vec<(&Value, &str)>> = BTreeMap::new();
         for id in &cluster.answered {
             let Some(settings) = skew.settings(id) else {
                 skew.unseen.insert(id, Vec::new());
                 continue;
             };
-            for (setting, stated) in &settings.values {
+            for (setting, stated) in &*settings.values {
                 match stated {
                     SettingValue::Known(value) => {
                         by_setting.entry(setting).or_default().push((value, id));
@@ -68,6 +71,14 @@ impl<'a> Skew<'a> {
             }
         }
         skew
+    }
+
+    /// Whether all servers state the same, and all of it can be read. Nearly always they do.
+    fn all_agree(&self) -> bool {
+        let mut all = self.cluster.answered.iter().map(|id| Some(&self.settings(id)?.values));
+        let Some(first) = all.next().flatten() else { return false };
+        first.values().all(|value| *value != SettingValue::Unreadable)
+            && all.all(|other| other == Some(first))
     }
 
     /// Servers by value, the most frequent value first. Equally frequent values are sorted by the

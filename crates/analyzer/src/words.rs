@@ -209,14 +209,18 @@ pub fn capital(text: &str) -> String {
 pub fn severities(all: &[Severity]) -> String {
     let counts = Severity::ALL.iter().rev().filter_map(|severity| {
         let number = all.iter().filter(|one| *one == severity).count();
-        let (one, many) = match severity {
-            Severity::Critical => ("critical", "critical"),
-            Severity::Warning => ("warning", "warnings"),
-            Severity::Info => ("info", "infos"),
-        };
-        (number > 0).then(|| count(number, one, many))
+        (number > 0).then(|| format!("{number} {}", severity_word(*severity, number)))
     });
     counts.collect::<Vec<_>>().join(", ")
+}
+
+/// The word for so many findings of one severity.
+pub(crate) fn severity_word(severity: Severity, number: usize) -> &'static str {
+    match severity {
+        Severity::Warning if number != 1 => "warnings",
+        Severity::Info if number != 1 => "infos",
+        _ => severity.as_str(),
+    }
 }
 
 #[cfg(test)]

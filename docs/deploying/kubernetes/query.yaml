@@ -8,6 +8,8 @@
 #     --labels app.kubernetes.io/part-of=hindsight-query --overrides … -- \
 #     --scheduler hindsight-scheduler:50050 s3://acme-nats/recordings "SELECT …"
 #
+# Checks of your own do not travel with a question. Give each executor the same `--own-checks`.
+#
 # The ports have no passwords. Only pods with the label of this policy may connect.
 ---
 apiVersion: networking.k8s.io/v1

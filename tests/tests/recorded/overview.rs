@@ -9,8 +9,8 @@ use nats_hindsight_model::rows::tables::{MetaPeer, Peer as _, server};
 use nats_hindsight_render::text;
 use nats_hindsight_tests::cases::rows::set_column;
 use nats_hindsight_tests::cases::unclear;
-use nats_hindsight_tests::recording::{Recording, open_folder, scenarios};
-use nats_hindsight_tests::verdicts::{Judged, RECORDED, SCALED, judge, judge_opened};
+use nats_hindsight_tests::recording::{Recording, fixtures, open_folder, scenarios};
+use nats_hindsight_tests::verdicts::{Judged, RECORDED, SCALED, judge, judge_opened, recorded};
 
 fn findings(judged: &Judged) -> impl Iterator<Item = &Finding> {
     judged.report.systems.iter().flat_map(|system| &system.findings)
@@ -84,6 +84,32 @@ fn what_a_lost_server_takes_along_stands_below_it() {
     assert!(system.headline.since.to_string().starts_with("between 12:20:55 and 12:22:25"));
 }
 
+/// An archive does not prove that a server is lost, so no finding is about the server itself.
+#[test]
+fn the_headline_names_the_server_that_the_meta_group_misses() {
+    let judged =
+        judge_opened(&open_folder(&fixtures().join("bundles/server_lost")), Options::default());
+    let headline = judged.report.systems[0].headline.says.to_string();
+    assert!(headline.starts_with("The meta group has a silent member: a3; "), "{headline}");
+}
+
+#[test]
+fn the_headline_counts_what_it_has_no_room_for() {
+    let headline = recorded("client-faults").report.systems[0].headline.says.to_string();
+    assert!(headline.ends_with("; 3 more warnings."), "{headline}");
+}
+
+#[test]
+fn a_server_that_lists_connections_without_subscriptions_did_answer() {
+    let folder = fixtures().join("bundles/healthy/natscli-v0.1.6");
+    let judged = judge_opened(&open_folder(&folder), Options::default());
+    let reasons = |code: &str| -> BTreeSet<&str> {
+        judged.log.iter().filter(|row| row.code == code).filter_map(|row| row.reason).collect()
+    };
+    assert_eq!(reasons("CONN_001"), ["connections_incomplete"].into());
+    assert!(judged.log.iter().all(|row| row.reason != Some("server_silent")));
+}
+
 #[test]
 fn a_recording_of_one_system_fits_one_screen() {
     for (scenario, judged) in RECORDED.iter() {
@@ -97,7 +123,7 @@ fn a_recording_of_one_system_fits_one_screen() {
 
 #[test]
 fn several_systems_are_listed_worst_first() {
-    let folder = nats_hindsight_tests::recording::fixtures().join("bundles");
+    let folder = fixtures().join("bundles");
     let judged = judge_opened(&open_folder(&folder), Options::default());
     let report = &judged.report;
     let severities = report.worst_first.iter().map(|label| {

@@ -10,7 +10,7 @@ use super::says::{common_detail, names, names_with_kind, width};
 use crate::report::{
     Certainty, Finding, Headline, Line, Piece, Sentence, Severity, Subject, SystemReport,
 };
-use crate::words::{count, second_beside, severities};
+use crate::words::{count, second_beside, severities, severity_word};
 
 /// Most columns of the headline with a detail.
 const COLUMNS: usize = 78;
@@ -43,7 +43,7 @@ pub(super) fn headline(report: &SystemReport) -> Headline {
     let root = lead.root(report, &findings);
     let end = report.epochs.last().map_or("", |epoch| epoch.time.as_str());
     Headline {
-        says: lead.says(root),
+        says: lead.says(root, report),
         also: lead.also(report),
         severity: Some(lead.severity),
         open: lead.open,
@@ -109,7 +109,7 @@ impl<'a> Lead<'a> {
         groups.into_iter().map(|(_, group)| group).collect()
     }
 
-    fn says(&self, root: &Finding) -> Sentence {
+    fn says(&self, root: &Finding, report: &SystemReport) -> Sentence {
         let groups = self.groups();
         let mut says = Sentence::default();
         for (at, group) in groups.iter().take(CLAIMS).enumerate() {
@@ -117,13 +117,13 @@ impl<'a> Lead<'a> {
             let named = names_with_kind(&subjects);
             let short = group[0].claim.short(&named, group.len() > 1, !self.open);
             says = says.text(if at == 0 { "" } else { "; " }).then(&short);
-            if groups.len() == 1 {
+            if groups.len() == 1 || (group[0].id == root.id && self.stands_in(root, report)) {
                 says = with_detail(says, group, &named);
             }
         }
         let more: usize = groups.iter().skip(CLAIMS).map(Vec::len).sum();
         if more > 0 {
-            says = says.text(&format!("; {more} more {}", self.severity.as_str()));
+            says = says.text(&format!("; {more} more {}", severity_word(self.severity, more)));
         } else if !self.findings.iter().any(|lead| lead.id == root.id)
             && !names_subject(&says, root)
         {
@@ -131,6 +131,16 @@ impl<'a> Lead<'a> {
             says = says.text("; ").then(&root.claim.short(&named, false, root.closed.is_some()));
         }
         says.capitalized().text(".")
+    }
+
+    /// Whether a finding explains all others of the headline, and is not about a server. Then only its detail can name
+    /// the server behind them: an archive does not prove that a server is lost, but its meta group misses it.
+    fn stands_in(&self, root: &Finding, report: &SystemReport) -> bool {
+        let event = report.events.iter().find(|event| event.root == root.id);
+        let explained: BTreeSet<&String> =
+            event.iter().flat_map(|event| event.rows.iter().flatten()).collect();
+        !matches!(root.subject, Subject::Server { .. })
+            && self.findings.iter().all(|lead| explained.contains(&lead.id))
     }
 
     /// What is open besides.

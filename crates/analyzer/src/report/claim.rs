@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::sentence::{Piece, Sentence};
+use super::sentence::Sentence;
 use super::subject::Subject;
 
 /// Most causes that are kept from earlier epochs. A finding can last for months.
@@ -196,22 +196,14 @@ impl Claim {
     /// The sentence without its detail.
     pub(crate) fn short(&self, subjects: &Sentence, several: bool, over: bool) -> Sentence {
         let verb = self.verb.form(several, over);
-        let what = self.what.about(subjects);
+        let what = self.what.about(subjects).of(several);
         let space = if what.is_empty() { "" } else { " " };
         subjects.clone().text(" ").text(verb).text(space).then(&what)
     }
 
     /// The detail, which may be empty.
     pub(crate) fn detail_about(&self, subjects: &Sentence, several: bool) -> Sentence {
-        let detail = self.detail.about(subjects);
-        match detail.pieces() {
-            [Piece::Text(words), rest @ ..] if several => {
-                let owner = words.strip_prefix("its ").map(|of| format!("their {of}"));
-                let first = Sentence::from(owner.as_deref().unwrap_or(words));
-                first.with_pieces(rest)
-            }
-            _ => detail,
-        }
+        self.detail.about(subjects).of(several)
     }
 
     /// The same claim, with what earlier epochs of the finding knew about its cause: a server that answers
@@ -269,5 +261,18 @@ mod tests {
         let both = Sentence::default().names(&["orders", "billing"], 3);
         assert_eq!(claim.short(&both, true, true).to_string(), "orders and billing were down");
         assert_eq!(claim.detail_about(&both, true).to_string(), "with a3");
+    }
+
+    #[test]
+    fn what_one_subject_owns_several_own_together() {
+        let detail = Phrase::from("its limits, as of ").name("its name");
+        let claim = Claim::new(Verb::DO_NOT, "follow its origin", "").detail(detail);
+        let both = Sentence::default().names(&["A", "B"], 3);
+        assert_eq!(
+            claim.short(&both, true, false).to_string(),
+            "A and B do not follow their origin"
+        );
+        assert_eq!(claim.detail_about(&both, true).to_string(), "their limits, as of its name");
+        assert_eq!(claim.detail_about(&both, false).to_string(), "its limits, as of its name");
     }
 }

@@ -58,6 +58,17 @@ impl Sentence {
         if more > 0 { self.text(&format!(" and {more} more")) } else { self }
     }
 
+    /// The same words, said of one subject or of several.
+    pub(super) fn of(mut self, several: bool) -> Self {
+        for piece in self.0.iter_mut().filter(|_| several) {
+            if let Piece::Text(text) = piece {
+                let words = text.split_inclusive(' ');
+                *text = words.map(|word| if word == "its " { "their " } else { word }).collect();
+            }
+        }
+        self
+    }
+
     /// Adds another sentence.
     #[must_use]
     pub fn then(self, other: &Self) -> Self {

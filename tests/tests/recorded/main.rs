@@ -14,6 +14,7 @@ mod cli_commands;
 mod columns;
 mod crowds;
 mod damage;
+mod deleted;
 mod determinism;
 mod evidence;
 mod exported;

@@ -39,6 +39,7 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use nats_hindsight_model::View;
 use nats_hindsight_model::rows::Declared;
+use smol_str::SmolStr;
 
 pub(super) use account::{ON_ACCOUNTS, details as account_details, names as account_names};
 pub(super) use attendance::YOUNG;
@@ -142,6 +143,8 @@ struct Known<P> {
     /// Whether it had a finding when it was last judged.
     is_bad: bool,
     identity: Option<Identity>,
+    /// The server that last spoke for it.
+    speaker: Option<SmolStr>,
     /// The last epoch in which it was heard.
     heard: Option<Timestamp>,
     /// For how many epochs nothing was heard of it.
@@ -233,7 +236,7 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
         let mut seen = std::mem::take(&mut state.subjects).into_iter().peekable();
         for (subject, mut known) in lost {
             let judged = (self.judge_lost)(&subject, entries, &mut known.past, out)
-                .or_else(|| deleted(entries, out));
+                .or_else(|| deleted(entries, known.speaker.as_deref(), out));
             let is_over =
                 matches!(judged, Some(Ok(Outcome::Ended(_)))) || known.unheard >= REMEMBERED;
             if let Some(judged) = judged {
@@ -273,8 +276,10 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
         };
         let is_kept = is_bad || past != P::default();
         let identity = if is_kept { identity().or(before.identity) } else { None };
+        let told = is_kept.then(|| seen.told().ok()).flatten();
+        let speaker = told.map(|told| told.server.clone()).or(before.speaker);
         let is_over = is_another && before.is_bad && matches!(judged, Ok(Outcome::Ok));
-        (judged, Known { past, is_bad, identity, heard, unheard: 0 }, is_over)
+        (judged, Known { past, is_bad, identity, speaker, heard, unheard: 0 }, is_over)
     }
 }
 
@@ -299,9 +304,17 @@ impl<A: RowCheck, B: RowCheck> Follow for Both<A, B> {
 }
 
 /// Judges a subject that had a finding and of which no reply tells any more. A server that started a moment ago
-/// may still recover it.
-fn deleted<T: Entity>(entries: &Entries<T>, at: &Judging<'_>) -> Option<Judged> {
-    let is_sure = T::CAN_BE_DELETED && !entries.incomplete && !entries.attendance.any_young(at);
+/// may still recover it. One that its peers dropped is not missed any more, and may still have it.
+fn deleted<T: Entity>(
+    entries: &Entries<T>,
+    speaker: Option<&str>,
+    at: &Judging<'_>,
+) -> Option<Judged> {
+    let attendance = &entries.attendance;
+    let is_sure = T::CAN_BE_DELETED
+        && !entries.incomplete
+        && speaker.is_none_or(|server| attendance.answered(server))
+        && !attendance.any_young(at);
     is_sure.then_some(Ok(Outcome::Ended("all servers answer, and none has it any more")))
 }
 

@@ -170,23 +170,26 @@ fn without_permission_to_listen_everything_else_is_recorded() -> Any<()> {
 /// A flood is cut and counted, and leaves room for the farewell of a server.
 #[test]
 fn a_flood_is_cut_counted_and_leaves_room_for_others() -> Any<()> {
+    // The collector's inbox holds as many. On a busy machine its library would drop further ones, which makes a gap
+    // and no count.
+    const FLOOD: usize = 16_000;
     let mut system = System::builder().cluster("A", &["a1", "a2"], VERSIONS[2]).start()?;
     let recorder = Recorder::new()?;
     let running = Running::start(&recorder, &system, &[])?;
     let body = format!("{{\"pad\":\"{}\"}}", "x".repeat(500));
-    system.client("a1", "SYS")?.flood("$SYS.ACCOUNT.FLOOD.CONNECT", &body, 20_000)?;
+    system.client("a1", "SYS")?.flood("$SYS.ACCOUNT.FLOOD.CONNECT", &body, FLOOD)?;
     system.stop("a2")?;
     let epochs = running.until_heard(".SHUTDOWN")?;
     let epochs = running.until("the flood is over", |now| now.len() > epochs.len())?;
     let flood = all(&epochs, ".FLOOD.CONNECT").len();
-    assert!((1000..1300).contains(&flood), "{flood} of 20000 were kept");
+    assert!((1000..1300).contains(&flood), "{flood} of {FLOOD} were kept");
     let dropped: u64 = epochs
         .iter()
         .flat_map(|epoch| epoch.captures("EVENTS"))
         .filter(|capture| capture["subject"] == "$SYS.ACCOUNT.*.CONNECT")
         .filter_map(|capture| capture["listened"]["dropped"].as_u64())
         .sum();
-    assert!(dropped + flood as u64 >= 20_000, "{dropped} are counted, {flood} were kept");
+    assert!(dropped + flood as u64 >= FLOOD as u64, "{dropped} are counted, {flood} were kept");
     assert_eq!(all(&epochs, ".SHUTDOWN").len(), 1);
     let heard = capture(&epochs, "$SYS.SERVER.*.SHUTDOWN");
     assert_eq!((&heard["status"], heard["listened"]["dropped"].is_null()), (&"ok".into(), true));

@@ -5,11 +5,9 @@ use nats_hindsight_tests::recording::times::minutes;
 use nats_hindsight_tests::recording::{Epoch, Recording};
 use nats_hindsight_tests::verdicts::{Judged, closed, judge_by_all, recorded};
 
-/// When and how it ended that a stream has no limit.
-fn end(judged: &Judged, stream: &str) -> Option<(usize, &'static str)> {
-    let findings = judged.report.systems[0].findings.iter();
-    let mut unlimited = findings.filter(|finding| finding.code == "OPT_SYS_001");
-    closed(unlimited.find(|finding| finding.subject.short_name() == stream).unwrap())
+/// When and how it ended that the stream has no limit.
+fn end(judged: &Judged) -> Option<(usize, &'static str)> {
+    closed(judged.finding("OPT_SYS_001", "APP/ORIGIN"))
 }
 
 fn delete(epoch: &mut Epoch, stream: &str) {
@@ -28,13 +26,13 @@ fn delete(epoch: &mut Epoch, stream: &str) {
 fn findings_end_if_its_server_answers_without_it() {
     let mut recording = Recording::epoch("mirrors", 0).repeat(3, minutes(5));
     delete(&mut recording.epochs[2], "ORIGIN");
-    assert_eq!(end(&judge_by_all(&recording), "ORIGIN"), Some((2, "ended")));
+    assert_eq!(end(&judge_by_all(&recording)), Some((2, "ended")));
 }
 
 /// The only server of `ORIGIN` is killed. In the last epoch no peer misses it any more.
 #[test]
 fn findings_stay_open_while_its_server_is_lost() {
     for fixture in ["mirrors", "mirrors-on-2-10"] {
-        assert_eq!(end(recorded(fixture), "ORIGIN"), None, "{fixture}");
+        assert_eq!(end(recorded(fixture)), None, "{fixture}");
     }
 }

@@ -76,8 +76,7 @@ impl Sentence {
     }
 
     /// Adds parts of another sentence.
-    #[must_use]
-    pub fn with_pieces(mut self, pieces: &[Piece]) -> Self {
+    fn with_pieces(mut self, pieces: &[Piece]) -> Self {
         for piece in pieces {
             self = match piece {
                 Piece::Text(text) => self.text(text),

@@ -143,7 +143,7 @@ struct Known<P> {
     /// Whether it had a finding when it was last judged.
     is_bad: bool,
     identity: Option<Identity>,
-    /// The server that last spoke for it.
+    /// The server that last spoke for it, if it can be deleted.
     speaker: Option<SmolStr>,
     /// The last epoch in which it was heard.
     heard: Option<Timestamp>,
@@ -276,7 +276,7 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
         };
         let is_kept = is_bad || past != P::default();
         let identity = if is_kept { identity().or(before.identity) } else { None };
-        let told = is_kept.then(|| seen.told().ok()).flatten();
+        let told = (is_kept && T::CAN_BE_DELETED).then(|| seen.told().ok()).flatten();
         let speaker = told.map(|told| told.server.clone()).or(before.speaker);
         let is_over = is_another && before.is_bad && matches!(judged, Ok(Outcome::Ok));
         (judged, Known { past, is_bad, identity, speaker, heard, unheard: 0 }, is_over)

@@ -5,13 +5,15 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use nats_hindsight_snapshot::lines::CaptureLine;
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
+use smol_str::SmolStr;
 
 use super::{
     AccountzRecord, ConnzPage, Epoch, EventRecord, JszRecord, LeafzRecord, Owners, RoutezRecord,
     ServiceRecord, SettingsRecord, Sighting, StatszRecord, VarzRecord,
 };
 use crate::expected::Header;
-use crate::rows::tables::Server;
+use crate::rows::tables::connection::open;
+use crate::rows::tables::{Connection, Server};
 use crate::rows::{AnyTable, Row, Scope, Table, TableKind};
 
 /// A reply as a row, and who sent it.
@@ -137,6 +139,13 @@ impl<'a> Tables<'a> {
     /// Accounts of connections, by server and connection id, if CONNZ is declared.
     pub fn owners(&self) -> Option<&'a Owners> {
         self.declares.contains(&Endpoint::CONNZ).then_some(&self.epoch.owners)
+    }
+
+    /// The account of an open connection of a server, if a reply names it. An archive does so only in its lists of
+    /// single accounts.
+    pub fn account_of(&self, server: &str, row: &Row<'_, Connection>) -> Option<SmolStr> {
+        let listed = || self.owners()?.get(server)?.get(&row.get(open::ID).ok()?);
+        row.text(open::ACCOUNT).filter(|account| !account.is_empty()).or_else(listed).cloned()
     }
 
     /// CONNZ of closed connections, if declared.

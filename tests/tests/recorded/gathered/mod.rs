@@ -1,5 +1,6 @@
 //! Archives of `nats audit gather`, compared with what really ran while they were made.
 
+mod accounts;
 mod archive;
 mod expected;
 mod facts;

@@ -162,20 +162,7 @@ fn taken(view: &View<'_>, takers: &BTreeSet<SmolStr>) -> Result<Taken, Reason> {
     if takers.is_empty() {
         return Ok(all);
     }
-    let pages = view.replies::<ConnectionPage>();
-    for row in pages.flat_map(|page| page.row.below::<Connection>()) {
-        let unseen = |_: Missing| Reason::FieldUnseen;
-        let account = row.get(open::ACCOUNT).map_err(unseen)?;
-        if !takers.contains(&account) {
-            continue;
-        }
-        let subjects = row.get(open::SUBJECTS).map_err(unseen)?;
-        let count = row.get(open::SUBSCRIPTIONS).map_err(unseen)?;
-        if count > 0 && subjects.is_empty() {
-            return Err(Reason::FieldUnseen);
-        }
-        all.entry(account).or_default().extend(subjects.iter().cloned());
-    }
+    add_connections(view, takers, &mut all)?;
     for account in view.rows::<JetStream>().flat_map(|(_, _, row)| row.below::<Account>()) {
         let id = account.get(stream::account::ID).map_err(|_| Reason::FieldUnseen)?;
         if !takers.contains(&id) {
@@ -185,6 +172,37 @@ fn taken(view: &View<'_>, takers: &BTreeSet<SmolStr>) -> Result<Taken, Reason> {
         all.entry(id).or_default().extend(subjects.flat_map(|names| names.to_vec()));
     }
     Ok(all)
+}
+
+fn add_connections(
+    view: &View<'_>,
+    takers: &BTreeSet<SmolStr>,
+    all: &mut Taken,
+) -> Result<(), Reason> {
+    let rows = || {
+        let pages = view.replies::<ConnectionPage>();
+        pages.flat_map(|page| page.row.below::<Connection>().map(move |row| (page.server, row)))
+    };
+    // Servers that are asked for accounts leave out only `$G`, which imports nothing (`Connz` in monitor.go).
+    let names_accounts = rows().any(|(_, row)| row.text(open::ACCOUNT).is_some());
+    let unseen = |_: Missing| Reason::FieldUnseen;
+    for (server, row) in rows() {
+        if row.get(open::SUBSCRIPTIONS).map_err(unseen)? == 0 {
+            continue;
+        }
+        match view.account_of(server, &row) {
+            Some(account) if takers.contains(&account) => {
+                let subjects = row.get(open::SUBJECTS).map_err(unseen)?;
+                if subjects.is_empty() {
+                    return Err(Reason::NotAsked);
+                }
+                all.entry(account).or_default().extend(subjects.iter().cloned());
+            }
+            None if !names_accounts => return Err(Reason::NotAsked),
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// The imports of an account that nobody uses.

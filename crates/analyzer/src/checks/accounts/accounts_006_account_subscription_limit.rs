@@ -84,7 +84,11 @@ impl Follow for AccountSubscriptionLimit {
         let servers = open_connections(view, |clients| {
             let mut busy: BTreeMap<SmolStr, Vec<Busy>> = BTreeMap::new();
             for told in clients {
-                let account = told.row.get(open::ACCOUNT)?;
+                if told.row.get(open::SUBSCRIPTIONS)? == 0 {
+                    continue;
+                }
+                let account = view.account_of(told.server_id, &told.row);
+                let account = account.ok_or(Missing { column: open::ACCOUNT.declared() })?;
                 if let Some(Ok(Some(limit))) = limits.get(&account) {
                     busy.entry(account).or_default().extend(connection(&told, *limit)?);
                 }

@@ -101,6 +101,7 @@ pub(in crate::checks) struct Told<'a, C> {
     pub(in crate::checks) row: Row<'a, C>,
     /// Name of the server.
     pub(in crate::checks) server: &'a str,
+    pub(in crate::checks) server_id: &'a str,
     pub(in crate::checks) bare: bool,
 }
 

@@ -60,7 +60,9 @@ pub(in crate::checks) fn open_connections<T>(
         }
         let clients = clients.0.get(id)?.iter();
         let clients = clients
-            .filter_map(|(row, bare)| Some(Told { row: row.row()?, server: name, bare: *bare }))
+            .filter_map(|(row, bare)| {
+                Some(Told { row: row.row()?, server: name, server_id: id, bare: *bare })
+            })
             .collect();
         Some(take(clients).map_err(|_| Reason::FieldUnseen))
     })
@@ -113,12 +115,18 @@ fn clients<'a, P: Table, C: Connections>(
     pages: &[ToldReply<'a, P>],
     server: &'a str,
 ) -> Vec<Told<'a, C>> {
-    let rows = pages.iter().flat_map(|page| page.row.below::<C>().map(move |row| (row, page.bare)));
+    let rows = pages.iter().flat_map(|page| page.row.below::<C>().map(move |row| (row, page)));
     let is_client = |row: &Row<'_, C>| {
         let text = |column| row.text(column).map_or("", SmolStr::as_str);
         matches!(text(C::WHAT), "Client" | "") && text(C::NAME) != COLLECTOR
     };
-    rows.filter(|(row, _)| is_client(row)).map(|(row, bare)| Told { row, server, bare }).collect()
+    let told = |(row, page): (_, &ToldReply<'a, P>)| Told {
+        row,
+        server,
+        server_id: page.server,
+        bare: page.bare,
+    };
+    rows.filter(|(row, _)| is_client(row)).map(told).collect()
 }
 
 /// The pages of each server, by its id.

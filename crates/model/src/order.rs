@@ -5,7 +5,10 @@
 //! one. The few in which sorting shows in a profile use the standard library.
 
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
+use std::hash::Hash;
+
+use foldhash::fast::RandomState;
 
 /// Sorts as the methods of slices do: equal items stay in their order.
 pub trait Order<T> {
@@ -67,6 +70,18 @@ pub trait IntoMap<K: Ord, V>: Iterator<Item = (K, V)> + Sized {
         }
         map
     }
+
+    /// The same, and quicker if each key comes many times.
+    fn into_small_map(self) -> BTreeMap<K, V>
+    where
+        K: Hash,
+    {
+        let mut last = HashMap::with_hasher(RandomState::default());
+        for (key, value) in self {
+            last.insert(key, value);
+        }
+        last.into_iter().into_map()
+    }
 }
 
 impl<K: Ord, V, I: Iterator<Item = (K, V)>> IntoMap<K, V> for I {}
@@ -81,6 +96,7 @@ mod tests {
         #[test]
         fn results_are_those_of_the_standard_library(mut all in prop::collection::vec((0..9_u8, any::<u8>()), 0..60)) {
             prop_assert_eq!(all.iter().copied().into_map(), all.iter().copied().collect());
+            prop_assert_eq!(all.iter().copied().into_small_map(), all.iter().copied().collect());
             let mut wanted = all.clone();
             wanted.sort_by_key(|(key, _)| *key);
             all.order_by_key(|(key, _)| *key);

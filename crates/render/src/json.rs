@@ -1,6 +1,6 @@
 //! The report as JSON, for machines and for `jq`.
 
-use std::io;
+use std::io::{self, BufWriter, Write as _};
 use std::mem::take;
 
 use serde::Serialize;
@@ -8,26 +8,40 @@ use serde_json::ser::Formatter;
 
 use nats_hindsight_analyzer::plain;
 
+/// Bytes that are written at a time.
+const PIECE: usize = 64 << 10;
+
 /// Any part of a report as indented JSON with a line break at its end.
 ///
 /// Keys are in the order of their declaration. Characters that could deceive a terminal or a reader are
 /// written as JSON escapes. This does not change the value, and makes the file safe to look at.
 pub fn render<T: Serialize>(value: &T) -> String {
-    write(value, Harmless { indents: true, ..Harmless::default() })
+    text(value, true)
+}
+
+/// The same, written piece by piece: a report may have many megabytes.
+pub fn write<T: Serialize>(value: &T, out: &mut dyn io::Write) -> io::Result<()> {
+    write_with(value, true, out)
 }
 
 /// The same on one line.
 pub fn line<T: Serialize>(value: &T) -> String {
-    write(value, Harmless::default())
+    text(value, false)
 }
 
-fn write<T: Serialize>(value: &T, formatter: Harmless) -> String {
+fn text<T: Serialize>(value: &T, indents: bool) -> String {
     let mut out = Vec::new();
-    let mut serializer = serde_json::Serializer::with_formatter(&mut out, formatter);
     // Writing a report to memory cannot fail.
-    let _ = value.serialize(&mut serializer);
-    out.push(b'\n');
+    let _ = write_with(value, indents, &mut out);
     String::from_utf8(out).unwrap_or_default()
+}
+
+fn write_with<T: Serialize>(value: &T, indents: bool, out: &mut dyn io::Write) -> io::Result<()> {
+    let mut out = BufWriter::with_capacity(PIECE, out);
+    let formatter = Harmless { indents, ..Harmless::default() };
+    value.serialize(&mut serde_json::Serializer::with_formatter(&mut out, formatter))?;
+    out.write_all(b"\n")?;
+    out.flush()
 }
 
 /// JSON in which deceptive characters are escaped.
@@ -69,7 +83,8 @@ impl Formatter for Harmless {
         writer: &mut W,
         fragment: &str,
     ) -> io::Result<()> {
-        if fragment.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+        // Without an early end, the processor looks at many bytes at a time.
+        if fragment.bytes().fold(true, |all, byte| all & matches!(byte, b' '..=b'~')) {
             return writer.write_all(fragment.as_bytes());
         }
         let mut plain_from = 0;

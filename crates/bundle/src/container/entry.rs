@@ -25,6 +25,13 @@ pub struct Entry {
     pub(super) deflated: bool,
 }
 
+impl Entry {
+    /// Where it begins in the container.
+    pub fn offset(&self) -> u64 {
+        self.location.offset()
+    }
+}
+
 /// Position of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Location {

@@ -14,9 +14,13 @@ use crate::problem::Problem;
 /// Bytes read at once when entries are read in the order of the archive.
 const READ_AHEAD: u64 = 64 << 10;
 
-/// An entry counts as the next one if it begins at most this many bytes after the previous one. A
-/// data descriptor may be in between.
-const MAX_GAP: u64 = 256;
+/// An entry counts as the next one if it begins at most this many bytes after the previous one.
+/// Copying them takes about as long as one more call to the system.
+const MAX_GAP: u64 = 8 << 10;
+
+/// Bytes of room behind an unpacked entry. They show whether it is longer than declared, and libdeflate leaves its
+/// fast loop where less than the longest match fits.
+const SPARE_ROOM: usize = 512;
 
 /// Bytes of extra fields expected in a local header.
 const EXPECTED_EXTRA: u64 = 64;
@@ -47,6 +51,12 @@ impl<'a> Reader<'a> {
             window,
             unpacked,
         }
+    }
+
+    /// A reader of the same container, for another thread.
+    #[must_use]
+    pub fn another(&self) -> Self {
+        Self::new(self.container, self.source)
     }
 
     /// The container.
@@ -143,8 +153,7 @@ fn inflate<'a>(
     entry: &Entry,
     unpacked: &'a mut Vec<u8>,
 ) -> Result<&'a [u8], Problem> {
-    // One byte more shows whether the entry is longer than declared.
-    let room = usize::try_from(entry.length).unwrap_or(usize::MAX).saturating_add(1);
+    let room = usize::try_from(entry.length).unwrap_or(usize::MAX).saturating_add(SPARE_ROOM);
     if unpacked.capacity() > MAX_KEPT_BUFFER && room < MAX_KEPT_BUFFER {
         *unpacked = Vec::new();
     }

@@ -1,6 +1,7 @@
 //! Groups the entries of a run into artifacts with their pages.
 
 use std::borrow::Cow;
+use std::cell::Cell;
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -63,33 +64,34 @@ impl RunPages {
 /// The entries of a run by name, with forward slashes and without the folder around the run.
 struct EntriesByName<'a> {
     first: HashMap<Cow<'a, str>, usize, RandomState>,
-    /// Further entries with the same name, by the index of the first.
-    further: HashMap<usize, Vec<usize>>,
+    /// All entries that share a name, by the index of the first.
+    several: HashMap<usize, Vec<usize>>,
     /// For each entry, whether the manifest lists it.
-    named: Vec<bool>,
+    named: Vec<Cell<bool>>,
 }
 
 impl<'a> EntriesByName<'a> {
     fn new(root: &str, members: &RunEntries, container: &'a Container) -> Self {
         let mut first =
             HashMap::with_capacity_and_hasher(members.entries.len(), RandomState::default());
-        let mut further: HashMap<usize, Vec<usize>> = HashMap::new();
+        let mut several: HashMap<usize, Vec<usize>> = HashMap::new();
         for index in &members.entries {
             match first.entry(below_root(container.name(*index), root)) {
                 Entry::Vacant(place) => {
                     place.insert(*index);
                 }
-                Entry::Occupied(place) => further.entry(*place.get()).or_default().push(*index),
+                Entry::Occupied(place) => {
+                    several.entry(*place.get()).or_insert_with(|| vec![*place.get()]).push(*index);
+                }
             }
         }
-        Self { first, further, named: vec![false; container.entries().len()] }
+        Self { first, several, named: vec![Cell::new(false); container.entries().len()] }
     }
 
     /// The entries with a name, in the order of the archive.
-    fn get(&self, name: &str) -> Vec<usize> {
-        let Some(first) = self.first.get(name) else { return Vec::new() };
-        let further = self.further.get(first).map_or(&[][..], Vec::as_slice);
-        [&[*first], further].concat()
+    fn get(&self, name: &str) -> &[usize] {
+        let Some(first) = self.first.get(name) else { return &[] };
+        self.several.get(first).map_or(std::slice::from_ref(first), Vec::as_slice)
     }
 }
 
@@ -116,7 +118,7 @@ impl Run<'_> {
         problems: &mut Problems,
     ) -> Result<RunPages, E> {
         let (members, container) = (self.members, self.container);
-        let mut names = EntriesByName::new(self.root, members, container);
+        let names = EntriesByName::new(self.root, members, container);
         let mut rows = RunPages::default();
         rows.pages.reserve_exact(members.entries.len());
         // These are dropped if the manifest turns out to be unusable.
@@ -127,13 +129,13 @@ impl Run<'_> {
             if count > self.limits.max_entries {
                 return Err("it lists more entries than limit `max_entries` allows");
             }
-            add_entry(path, (tags, texts), container, &mut names, &mut rows, &mut found);
+            add_entry(path, (tags, texts), container, &names, &mut rows, &mut found);
             Ok(())
         };
         read(texts, &mut each)?;
         problems.join(found);
         for index in &members.entries {
-            if names.named.get(*index) == Some(&false) {
+            if !names.named[*index].get() {
                 let text = "is not in the manifest; it is not used";
                 problems.add(Problem::new("entry_unlisted", text).of(container.name(*index)));
             }
@@ -166,7 +168,7 @@ fn add_entry(
     path: &str,
     (tags, texts): (Tags, &TextTable),
     container: &Container,
-    names: &mut EntriesByName<'_>,
+    names: &EntriesByName<'_>,
     rows: &mut RunPages,
     problems: &mut Problems,
 ) {
@@ -183,7 +185,7 @@ fn add_entry(
         problems.add(Problem::new("manifest_incomplete", text).of(path));
         return;
     };
-    let entries = if entries.len() > 1 { distinct(&entries, container) } else { entries };
+    let entries = if entries.len() > 1 { &distinct(entries, container) } else { entries };
     // Profiles of servers with the same name share a path.
     if entries.len() > 1 && **kind != *ArtifactKind::Profile.as_str() {
         let text = "several different entries have this name; all are read";
@@ -194,26 +196,24 @@ fn add_entry(
         rows.push(tags, TextId::default(), page, None);
     }
     for entry in entries {
-        rows.push(tags, TextId::default(), page, Some(entry));
+        rows.push(tags, TextId::default(), page, Some(*entry));
     }
 }
 
 /// The entries with a path. `None` if the manifest has listed it before.
-fn claim(
+fn claim<'n>(
     path: &str,
     slashed: &str,
-    names: &mut EntriesByName<'_>,
+    names: &'n EntriesByName<'_>,
     problems: &mut Problems,
-) -> Option<Vec<usize>> {
+) -> Option<&'n [usize]> {
     let entries = names.get(slashed);
-    if entries.iter().any(|index| names.named.get(*index) == Some(&true)) {
+    if entries.iter().any(|index| names.named[*index].get()) {
         let text = "is in the manifest twice; the first one is used";
         problems.add(Problem::new("manifest_repeats", text).of(path));
         return None;
     }
-    for index in &entries {
-        names.named[*index] = true;
-    }
+    entries.iter().for_each(|index| names.named[*index].set(true));
     if entries.is_empty() {
         let text = "is in the manifest but missing from the archive";
         problems.add(Problem::new("entry_missing", text).of(path));

@@ -6,6 +6,7 @@ mod outcome;
 mod select;
 mod view;
 
+use std::io;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -191,6 +192,9 @@ pub(crate) fn run(args: &AnalyzeArgs, color: Color) -> Result<ExitCode, CliError
     }
     match (args.format, view::text(&report, args)?) {
         (Format::Text, Some(view)) => print(color, |style| view.render(&report, style))?,
+        (Format::Json, _) => {
+            json::write(&report, &mut io::stdout().lock()).map_err(CliError::stdout)?
+        }
         (format, _) => print(color, |style| render(&report, format, style, &changes))?,
     }
     let named: Vec<&str> = options.checks.iter().map(|check| check.code).collect();

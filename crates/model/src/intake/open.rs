@@ -57,9 +57,10 @@ enum OpenedInput {
 }
 
 impl OpenedInput {
-    /// The same, once its digest is known.
-    fn with_digest(self) -> io::Result<Self> {
-        let Self::Archive(contents) = self else { return Ok(self) };
+    /// The same, as one of several inputs. Digests tell these apart, and all wait in memory until they are read.
+    fn among_others(self) -> io::Result<Self> {
+        let Self::Archive(mut contents) = self else { return Ok(self) };
+        contents.epochs.iter_mut().try_for_each(|assembled| assembled.epoch.compact())?;
         let digest = InputDigest::Known(contents.digest.wait()?);
         Ok(Self::Archive(Contents { digest, ..contents }))
     }
@@ -154,8 +155,7 @@ impl Opening<'_> {
                 return Ok(OpenedInput::Unrelated);
             }
             let opened = open_input(&inputs[index], outermost, self.limits, &budget, &advance)?;
-            // Digests tell inputs apart. That of a single one is needed only for the report.
-            if outermost && inputs.len() == 1 { Ok(opened) } else { opened.with_digest() }
+            if outermost && inputs.len() == 1 { Ok(opened) } else { opened.among_others() }
         });
         for (input, opened) in inputs.into_iter().zip(opened) {
             match opened {

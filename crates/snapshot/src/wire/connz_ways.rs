@@ -9,6 +9,9 @@ use super::connz::{Connection, Connz, Subscriptions, concerns_services};
 use super::{ServerIdentity, fields_of};
 use crate::json::{Cursor, Ways};
 
+/// Bytes that a server takes at least for a connection. A reply may claim more connections than it has.
+const LEAST_ROW: usize = 256;
+
 /// A reply to CONNZ over `$SYS`.
 #[derive(Debug, Default)]
 pub struct SoundConnz<'a> {
@@ -58,7 +61,14 @@ impl<'a> SoundConnz<'a> {
                 "total" => self.page.total = json.parse()?,
                 "offset" => self.page.offset = json.parse()?,
                 "limit" => self.page.limit = json.parse()?,
-                "connections" => json.list(|json| self.connection(json, of_rows))?,
+                "connections" => {
+                    let count =
+                        self.page.num_connections.and_then(|count| usize::try_from(count).ok());
+                    self.page
+                        .connections
+                        .reserve(count.unwrap_or(0).min(self.reply.len() / LEAST_ROW));
+                    json.list(|json| self.connection(json, of_rows))?;
+                }
                 _ => return None,
             }
             Some(())

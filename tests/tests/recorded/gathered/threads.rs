@@ -131,3 +131,14 @@ fn an_account_that_is_not_sound_is_a_damaged_page() {
         assert!(report.contains("document_damaged") && !report.contains("reply_unreadable"));
     }
 }
+
+#[test]
+fn a_stream_that_is_not_sound_is_a_damaged_page() {
+    for damage in [r#""state"::"#, r#""name":"twice","state":"#, r#""a":1}{"state":"#] {
+        let archive = edited(&with_streams(), "/stream_info/0001.json", |bytes| {
+            *bytes = String::from_utf8_lossy(bytes).replacen(r#""state":"#, damage, 1).into();
+        });
+        let report = report(&opened(&archive, &Limits::default()), 2);
+        assert!(report.contains("document_damaged") && !report.contains("reply_unreadable"));
+    }
+}

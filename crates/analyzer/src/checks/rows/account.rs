@@ -129,7 +129,7 @@ fn listed<'a>(view: &View<'a>) -> impl Iterator<Item = &'a SmolStr> {
 /// The accounts that any server lists, each with the replies about it by server.
 fn accounts<'a>(view: &View<'a>) -> BTreeMap<SmolStr, BTreeMap<&'a str, ToldRow>> {
     let mut all: BTreeMap<SmolStr, BTreeMap<&str, ToldRow>> =
-        listed(view).map(|id| (id.clone(), BTreeMap::new())).into_map();
+        listed(view).map(|id| (id.clone(), BTreeMap::new())).into_small_map();
     let census = view.census();
     for reply in view.replies::<AccountDetail>() {
         let Some(id) = reply.scope.and_then(|scope| scope.account.clone()) else { continue };
@@ -155,12 +155,9 @@ pub(in crate::checks) fn details<'a>(
     view: &View<'a>,
 ) -> BTreeMap<SmolStr, Result<ToldReply<'a, AccountDetail>, Reason>> {
     let why = unheard(view, &Endpoint::ACCOUNTZ_DETAIL);
-    let mut all = listed(view).map(|id| (id.clone(), Err(why))).into_map();
-    for reply in view.replies::<AccountDetail>() {
-        if let Some(id) = reply.scope.and_then(|scope| scope.account.clone()) {
-            all.insert(id, Ok(reply));
-        }
-    }
+    let told = view.replies::<AccountDetail>();
+    let told = told.filter_map(|reply| Some((reply.scope?.account.clone()?, Ok(reply))));
+    let mut all = listed(view).map(|id| (id.clone(), Err(why))).chain(told).into_small_map();
     match system_accounts(view) {
         Ok(system) => all.retain(|id, _| !system.contains(id)),
         Err(why) => all.values_mut().for_each(|told| *told = Err(why)),

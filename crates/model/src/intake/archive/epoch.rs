@@ -3,10 +3,11 @@
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
 use std::sync::Arc;
 
 use jiff::Timestamp;
-use nats_hindsight_bundle::CompactEntries;
+use nats_hindsight_bundle::{CompactEntries, Container};
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::{
     AskedLine, CaptureLine, CollectorLine, ConnectionLine, EndLine, EpochLine, ExpectsLine,
@@ -23,8 +24,8 @@ use crate::order::Order as _;
 #[derive(Debug)]
 pub(in crate::intake) struct ArchiveEpoch {
     pub(in crate::intake) input: Arc<InputSource>,
-    /// The entries of the archive that are pages, in their order; `None` where pages are in memory.
-    pub(super) entries: Option<CompactEntries>,
+    /// `None` where pages are in memory.
+    pub(super) entries: Option<Entries>,
     pub(in crate::intake) pages: Pages,
     /// How the requests went, as far as the replies show it.
     pub(super) captures: Vec<CaptureLine>,
@@ -32,7 +33,33 @@ pub(in crate::intake) struct ArchiveEpoch {
     pub(in crate::intake) servers: usize,
 }
 
+/// The entries of an archive that pages refer to.
+#[derive(Debug)]
+pub(super) enum Entries {
+    /// All of them, as they were listed.
+    Listed(Arc<Container>),
+    /// Only those that are pages.
+    Compact(CompactEntries),
+}
+
+impl Entries {
+    pub(super) fn open(&self) -> io::Result<Arc<Container>> {
+        match self {
+            Self::Listed(container) => Ok(Arc::clone(container)),
+            Self::Compact(entries) => entries.open().map(Arc::new),
+        }
+    }
+}
+
 impl ArchiveEpoch {
+    /// Makes it take little memory while other inputs are read.
+    pub(in crate::intake) fn compact(&mut self) -> io::Result<()> {
+        if let Some(Entries::Listed(container)) = &self.entries {
+            self.entries = Some(Entries::Compact(self.pages.compact(container)?));
+        }
+        Ok(())
+    }
+
     pub(in crate::intake) fn endpoints(&self) -> BTreeSet<&Endpoint> {
         self.pages
             .endpoints()

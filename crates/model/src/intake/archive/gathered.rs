@@ -1,14 +1,15 @@
 //! Makes an epoch of each run of `nats audit gather` in an archive.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
+use foldhash::fast::RandomState;
 use jiff::Timestamp;
 use nats_hindsight_bundle::{Artifact, ArtifactKind, Container, Gather, Reader};
 use nats_hindsight_snapshot::format::Limits;
 use nats_hindsight_snapshot::{Digest, Endpoint};
 
-use super::epoch::{ArchiveEpoch, Assembled, Recording};
+use super::epoch::{ArchiveEpoch, Assembled, Entries, Recording};
 use super::listed::{NOT_GATHERED, accounts, discovered, not_gathered, peers};
 use super::page::PageKind;
 use super::pages::{PageLabel, PagesBuilder};
@@ -17,6 +18,7 @@ use super::requests::ExpectedReplies;
 use super::sender::{Seat, Sender, WITH_SENDER};
 use super::streams::StreamServers;
 use crate::intake::input::InputSource;
+use crate::intake::parallel;
 use crate::intake::problem::Problem;
 use crate::order::Order as _;
 
@@ -42,7 +44,7 @@ struct Run<'a, 'r> {
 /// The epochs of an archive, and the problems of runs that cannot become one.
 pub(super) fn assemble(
     input: &Arc<InputSource>,
-    container: &Container,
+    container: &Arc<Container>,
     reader: &mut Reader<'_>,
     limits: &Limits,
 ) -> (Vec<Assembled>, Vec<Problem>) {
@@ -58,20 +60,24 @@ pub(super) fn assemble(
 
 fn assemble_run(
     input: &Arc<InputSource>,
-    container: &Container,
+    container: &Arc<Container>,
     reader: &mut Reader<'_>,
     gather: &Gather,
 ) -> Result<Assembled, Problem> {
-    let mut run = Run::read(gather, reader);
-    let recording = run.recording(input)?;
+    let mut second = reader.another();
+    let mut run = Run::with_servers(gather, reader);
+    let (start, end) = run.times().ok_or_else(|| {
+        let text = "no reply in the archive says when it was recorded, so it is not used";
+        input.problem("capture_timeless", text)
+    })?;
+    let (digest, ()) = parallel::both(|| digest(&mut second, gather, start), || run.read());
+    let recording = run.recording((start, end), digest);
     let mut problems = problems(input, container, gather, &run.servers);
     problems.extend(run.absent.values().map(|name| not_gathered(name, gather, input)));
-    let (pages, entries) = run.pages.finish();
-    let entries = container.compact(&entries).map_err(|error| input.unreadable(&error))?;
     let epoch = ArchiveEpoch {
         input: Arc::clone(input),
-        entries: Some(entries),
-        pages,
+        entries: Some(Entries::Listed(Arc::clone(container))),
+        pages: run.pages.finish(),
         captures: run.expected.captures(),
         servers: run.servers.values().flatten().count(),
     };
@@ -87,7 +93,7 @@ fn assemble_run(
 }
 
 impl<'a, 'r> Run<'a, 'r> {
-    fn read(gather: &'a Gather, reader: &'a mut Reader<'r>) -> Self {
+    fn with_servers(gather: &'a Gather, reader: &'a mut Reader<'r>) -> Self {
         let mut run = Self {
             gather,
             reader,
@@ -97,34 +103,38 @@ impl<'a, 'r> Run<'a, 'r> {
             absent: BTreeMap::new(),
         };
         run.find_servers();
-        run.add_pages();
-        run.expect_accounts();
-        run.expect_servers();
         run
     }
 
-    /// Who recorded the run, and when, from its replies and metadata. Fails if neither has a time.
-    fn recording(&mut self, input: &InputSource) -> Result<Recording, Problem> {
+    fn read(&mut self) {
+        self.add_pages();
+        self.expect_accounts();
+        self.expect_servers();
+    }
+
+    /// When the run began and ended, from its replies and metadata; `None` if neither has a time.
+    fn times(&self) -> Option<(Timestamp, Timestamp)> {
         let times = self.servers.values().flatten().filter_map(|sender| sender.time);
-        let (first, last) = (times.clone().min(), times.max());
+        let ended = self.gather.metadata.as_ref().and_then(|metadata| metadata.capture_timestamp);
+        let start = times.clone().min().or(ended)?;
+        Some((start, ended.or(times.max()).unwrap_or(start).max(start)))
+    }
+
+    /// Who recorded the run.
+    fn recording(&self, (start, end): (Timestamp, Timestamp), digest: String) -> Recording {
         let metadata = self.gather.metadata.clone().unwrap_or_default();
-        let ended = metadata.capture_timestamp;
-        let start = first.or(ended).ok_or_else(|| {
-            let text = "no reply in the archive says when it was recorded, so it is not used";
-            input.problem("capture_timeless", text)
-        })?;
         let url = metadata.connect_url.unwrap_or_default();
-        Ok(Recording {
+        Recording {
             recorder: GATHERER,
             version: metadata.version.unwrap_or_default(),
             system: host(&url).unwrap_or("gathered").to_owned(),
             url,
             start,
-            end: ended.or(last).unwrap_or(start).max(start),
+            end,
             interrupted: self.gather.metadata.is_none(),
             asked: self.expected.asked(),
-            digest: digest(self.reader, self.gather, start),
-        })
+            digest,
+        }
     }
 
     fn artifacts(&self, kind: ArtifactKind) -> impl Iterator<Item = &'a Artifact> + use<'a> {
@@ -251,7 +261,7 @@ impl<'a, 'r> Run<'a, 'r> {
 
     /// Expects the connections of every account that a server lists.
     fn expect_accounts(&mut self) {
-        let present: BTreeSet<(Option<Seat>, Option<&Arc<str>>)> = self
+        let present: HashSet<(Option<Seat>, Option<&Arc<str>>), RandomState> = self
             .artifacts(ArtifactKind::AccountConnections)
             .map(|artifact| (self.seat(artifact), artifact.account.as_ref()))
             .collect();

@@ -40,7 +40,7 @@ pub(in crate::intake) fn open_container(
 ) -> io::Result<Option<Contents>> {
     let digest = InputDigest::begin(input)?;
     let container = match Container::open(source, limits) {
-        Ok(Some(container)) => container,
+        Ok(Some(container)) => Arc::new(container),
         // Otherwise a folder of other files would leave a thread behind for each.
         other => return digest.wait().and(other).map(|_| None),
     };

@@ -1,4 +1,4 @@
-//! The pages of one epoch, stored compactly: one takes three numbers.
+//! The pages of one epoch, stored compactly: one takes four numbers.
 //!
 //! A large archive has tens of thousands of pages, but few different endpoints, servers and
 //! accounts. The pages of every archive of a sequence are held until it is read.
@@ -6,8 +6,10 @@
 use std::collections::HashMap;
 use std::hash::Hash;
 use std::sync::Arc;
+use std::{io, mem};
 
 use foldhash::fast::RandomState;
+use nats_hindsight_bundle::{CompactEntries, Container};
 use nats_hindsight_snapshot::Endpoint;
 
 use super::page::{Page, PageBytes, PageKind};
@@ -21,6 +23,8 @@ struct Row {
     account: u32,
     /// Position of its sender, counted from 1; 0 for none.
     sender: u32,
+    /// Index of its entry in the archive, unless it is in memory.
+    entry: u32,
 }
 
 /// Pages in the order in which they are read.
@@ -47,9 +51,19 @@ impl Pages {
                 kind: self.kinds.get(row.kind as usize)?,
                 account: nth(&self.accounts, row.account),
                 sender: nth(&self.senders, row.sender),
-                bytes: self.bodies.get(at).map_or(PageBytes::Entry(at), PageBytes::Held),
+                bytes: self
+                    .bodies
+                    .get(at)
+                    .map_or(PageBytes::Entry(row.entry as usize), PageBytes::Held),
             })
         })
+    }
+
+    /// The entries of the pages in compact form. From now on the pages refer to these.
+    pub(super) fn compact(&mut self, container: &Container) -> io::Result<CompactEntries> {
+        let renumber = |(row, at): (&mut Row, u32)| mem::replace(&mut row.entry, at) as usize;
+        let entries: Vec<usize> = self.rows.iter_mut().zip(0..).map(renumber).collect();
+        container.compact(&entries)
     }
 
     /// Ids of the servers that sent pages.
@@ -75,8 +89,6 @@ pub(super) struct PagesBuilder {
     accounts: Numbered<Arc<str>>,
     senders: Numbered<Arc<Sender>>,
     bodies: Vec<Arc<[u8]>>,
-    /// Indexes of the entries.
-    entries: Vec<usize>,
     stored: u64,
 }
 
@@ -90,35 +102,33 @@ pub(super) struct PageLabel<'a> {
 impl PagesBuilder {
     /// Adds a page that is an entry of the archive.
     pub(super) fn add_entry(&mut self, label: PageLabel<'_>, index: usize, stored: u64) {
-        self.add(label, stored);
-        self.entries.push(index);
+        // Limit `max_entries` allows far fewer.
+        self.add(label, u32::try_from(index).unwrap_or(u32::MAX), stored);
     }
 
     /// Adds a page that is in memory.
     pub(super) fn add_body(&mut self, label: PageLabel<'_>, body: &Arc<[u8]>) {
-        self.add(label, body.len() as u64);
+        self.add(label, 0, body.len() as u64);
         self.bodies.push(Arc::clone(body));
     }
 
-    fn add(&mut self, PageLabel { kind, account, sender }: PageLabel<'_>, stored: u64) {
+    fn add(&mut self, PageLabel { kind, account, sender }: PageLabel<'_>, entry: u32, stored: u64) {
         let account = account.map_or(0, |account| self.accounts.number(account));
         let sender = sender.map_or(0, |sender| self.senders.number(sender));
         let kind = self.kinds.number(&kind).saturating_sub(1);
-        self.rows.push(Row { kind, account, sender });
+        self.rows.push(Row { kind, account, sender, entry });
         self.stored = self.stored.saturating_add(stored);
     }
 
-    /// The pages, and the index of the entry of each.
-    pub(super) fn finish(self) -> (Pages, Vec<usize>) {
-        let pages = Pages {
+    pub(super) fn finish(self) -> Pages {
+        Pages {
             rows: self.rows.into(),
             kinds: self.kinds.all.into(),
             accounts: self.accounts.all.into(),
             senders: self.senders.all.into(),
             bodies: self.bodies.into(),
             stored: self.stored,
-        };
-        (pages, self.entries)
+        }
     }
 }
 
@@ -126,19 +136,25 @@ impl PagesBuilder {
 struct Numbered<T> {
     all: Vec<T>,
     numbers: HashMap<T, u32, RandomState>,
+    /// The number that was asked for last. Hundreds of pages in a row have the same server.
+    last: u32,
 }
 
 impl<T> Default for Numbered<T> {
     fn default() -> Self {
-        Self { all: Vec::new(), numbers: HashMap::default() }
+        Self { all: Vec::new(), numbers: HashMap::default(), last: 0 }
     }
 }
 
 impl<T: Clone + Eq + Hash> Numbered<T> {
     fn number(&mut self, value: &T) -> u32 {
-        if let Some(known) = self.numbers.get(value) {
-            return *known;
+        if nth(&self.all, self.last) != Some(value) {
+            self.last = self.numbers.get(value).copied().unwrap_or_else(|| self.add(value));
         }
+        self.last
+    }
+
+    fn add(&mut self, value: &T) -> u32 {
         self.all.push(value.clone());
         // Limit `max_entries` allows far fewer.
         let number = u32::try_from(self.all.len()).unwrap_or(0);
@@ -172,12 +188,12 @@ mod tests {
                 PageLabel { kind: kind.clone(), account: *account, sender: sender.as_ref() };
             builder.add_entry(label, 10 + at, 5);
         }
-        let (pages, entries) = builder.finish();
-        assert_eq!((pages.len(), pages.stored, entries), (4, 20, vec![10, 11, 12, 13]));
+        let pages = builder.finish();
+        assert_eq!((pages.len(), pages.stored), (4, 20));
         for (at, (page, (kind, account, sender))) in pages.iter().zip(&all).enumerate() {
             assert_eq!(page.kind, kind);
             assert_eq!((page.account, page.sender), (*account, sender.as_ref()));
-            assert!(matches!(page.bytes, PageBytes::Entry(entry) if entry == at));
+            assert!(matches!(page.bytes, PageBytes::Entry(entry) if entry == 10 + at));
         }
         assert_eq!(pages.servers().collect::<Vec<_>>(), ["N1", "N2"]);
     }

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 use std::mem::take;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::vec;
 
-use nats_hindsight_bundle::{CompactEntries, Container, Reader};
+use nats_hindsight_bundle::{Container, Entry, Reader};
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Line, ReadAt};
 use nats_hindsight_snapshot::lines::{CaptureLine, Status};
 
-use super::epoch::ArchiveEpoch;
+use super::epoch::{ArchiveEpoch, Entries};
 use super::page::{Detail, Page, PageBytes, PageError};
 use crate::intake::input::InputSource;
 use crate::intake::lines::{Decode, OnLine, ReadLine};
@@ -55,7 +55,7 @@ struct Flaws<'a> {
 
 /// An archive whose entries can be read.
 struct OpenArchive {
-    container: Container,
+    container: Arc<Container>,
     source: Box<dyn ReadAt>,
 }
 
@@ -113,23 +113,30 @@ impl<'a, T: Send> ArchiveReader<'a, T> {
     fn next_replies(&mut self, decode: &Decode<'_, T>, each: &mut OnLine<'_, T>) {
         let (ahead, archive) = (take(&mut self.ahead), self.archive.as_ref());
         let (pages, further) = self.pages[self.done..].split_at(ahead.len());
-        let stretches = stretches(further, archive, self.threads * PER_THREAD);
-        let mut read: Vec<Vec<ReadPage<T>>> = stretches.iter().map(|_| Vec::new()).collect();
+        let stretches = further.chunk_by(same_stretch(archive, |page| page));
+        let count = stretches.take(self.threads * PER_THREAD).map(<[_]>::len).sum();
+        let mut read: Vec<Option<ReadPage<T>>> = (0..count).map(|_| None).collect();
+        let mut work: Vec<_> = further.iter().zip(&mut read).collect();
+        // Neighbours in the archive are fetched together. One thread keeps the order of pages: it decides which
+        // streams are beyond the limit.
+        if self.threads > 1 {
+            work.sort_by_cached_key(|(page, _)| entry(page, archive).map(Entry::offset));
+        }
+        let stretches: Vec<_> =
+            work.chunk_by_mut(same_stretch(archive, |(page, _)| *page)).collect();
+        let threads = self.threads.min(stretches.len());
         // Each thread keeps its buffers, and takes the next stretch that is left.
-        let left = Mutex::new(stretches.iter().zip(&mut read));
+        let left = Mutex::new(stretches.into_iter());
         let next = || left.lock().unwrap_or_else(PoisonError::into_inner).next();
         let is_sound = self.is_sound.map(|is| move |all: &Vec<T>| all.iter().all(is));
         let read_stretches = || {
             let mut reader = archive.map(|open| Reader::new(&open.container, open.source.as_ref()));
-            while let Some((pages, into)) = next() {
-                let read = |page: &Page<'_>| {
-                    page.read(reader.as_mut(), |reply| decode(&[reply]), is_sound)
-                };
-                into.extend(pages.iter().map(read));
+            for (page, into) in std::iter::from_fn(next).flatten() {
+                **into = Some(page.read(reader.as_mut(), |reply| decode(&[reply]), is_sound));
             }
         };
         rayon::in_place_scope(|scope| {
-            for _ in 1..self.threads.min(stretches.len()) {
+            for _ in 1..threads {
                 scope.spawn(|_| read_stretches());
             }
             pages.iter().zip(ahead).for_each(|(page, read)| self.flaws.give(page, read, each));
@@ -171,13 +178,8 @@ impl<'a> Flaws<'a> {
 }
 
 impl OpenArchive {
-    fn open(entries: &CompactEntries, input: &InputSource) -> std::io::Result<Self> {
+    fn open(entries: &Entries, input: &InputSource) -> std::io::Result<Self> {
         Ok(Self { source: input.open()?, container: entries.open()? })
-    }
-
-    /// Bytes that an entry unpacks to.
-    fn length(&self, entry: usize) -> u64 {
-        self.container.entries().get(entry).map_or(0, |entry| entry.length)
     }
 }
 
@@ -192,24 +194,28 @@ fn capture<'a, T>(
     ReadLine::Other(Line::Capture(Box::new(capture)))
 }
 
-/// Divides pages into stretches that are read by one thread each, up to `count` of them.
-fn stretches<'s, 'p>(
-    pages: &'s [Page<'p>],
-    archive: Option<&OpenArchive>,
-    count: usize,
-) -> Vec<&'s [Page<'p>]> {
+/// The entry of a page that is not in memory.
+fn entry<'a>(page: &Page<'_>, archive: Option<&'a OpenArchive>) -> Option<&'a Entry> {
+    let PageBytes::Entry(index) = page.bytes else { return None };
+    archive?.container.entries().get(index)
+}
+
+/// Says of one page after the other whether the next one belongs to the same stretch.
+fn same_stretch<'a, P>(
+    archive: Option<&'a OpenArchive>,
+    page: impl Fn(&P) -> &Page<'a>,
+) -> impl FnMut(&P, &P) -> bool {
     let mut bytes = 0_u64;
-    let same_stretch = |page: &Page<'_>, _: &Page<'_>| {
-        let length = match page.bytes {
+    move |item, _| {
+        let length = match page(item).bytes {
             PageBytes::Held(bytes) => bytes.len() as u64,
-            PageBytes::Entry(index) => archive.map_or(0, |archive| archive.length(index)),
+            PageBytes::Entry(_) => entry(page(item), archive).map_or(0, |entry| entry.length),
         };
         bytes = bytes.saturating_add(length);
         let ends = bytes >= STRETCH;
         bytes = if ends { 0 } else { bytes };
         !ends
-    };
-    pages.chunk_by(same_stretch).take(count).collect()
+    }
 }
 
 #[cfg(test)]
@@ -238,7 +244,7 @@ mod tests {
         ArchiveEpoch {
             input: Arc::new(InputSource::held("saved".to_owned(), Arc::default(), true)),
             entries: None,
-            pages: builder.finish().0,
+            pages: builder.finish(),
             captures: Vec::new(),
             servers: 1,
         }
@@ -275,7 +281,7 @@ mod tests {
     fn stretches_are_bounded() {
         let epoch = epoch(100);
         let pages: Vec<Page<'_>> = epoch.pages.iter().collect();
-        let stretches = super::stretches(&pages, None, usize::MAX);
+        let stretches = pages.chunk_by(super::same_stretch(None, |page| page)).collect::<Vec<_>>();
         assert_eq!(stretches.iter().map(|stretch| stretch.len()).sum::<usize>(), pages.len());
         for stretch in stretches {
             let but_last = stretch.split_last().map_or(&[][..], |(_, rest)| rest);

@@ -139,7 +139,7 @@ fn assemble(replies: &[&SavedReply]) -> Option<Assembled> {
     let epoch = ArchiveEpoch {
         input: Arc::clone(&first.input),
         entries: None,
-        pages: pages.finish().0,
+        pages: pages.finish(),
         captures: expected.captures(),
         servers: servers.len(),
     };

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use nats_hindsight_model::epoch::{Epoch, ServerIdentity};
+use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{columns, name_of};
 use nats_hindsight_model::rows::{Absent, Cell, Declared, TableKind, Type, span};
 use nats_hindsight_model::{JoinCache, View};
@@ -233,6 +234,11 @@ impl<'a> Reader<'a> {
                 Place::Told(2) => Value::known(known.and_then(|server| server.cluster.as_ref())),
                 Place::Told(3) => Value::known(known.and_then(|server| server.version.as_ref())),
                 Place::Told(_) => Value::known(told.scope.and_then(|scope| scope.account.as_ref())),
+                Place::Own(column) if std::ptr::eq(*column, open::ACCOUNT.declared()) => {
+                    let account =
+                        told.row.of_table().and_then(|row| self.view.account_of(told.server, &row));
+                    Value::Text(account.unwrap_or_default())
+                }
                 Place::Key(column) | Place::Own(column) => value(column, told.row.cell(column)),
             };
             places.iter().map(own).collect()

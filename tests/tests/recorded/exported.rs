@@ -62,6 +62,27 @@ fn tables_hold_what_the_recording_holds() {
     assert!(servers.iter().all(|row| row["told_by_cluster"] == "A"));
 }
 
+/// The list of a server in an archive names no account. The lists of single accounts do.
+#[test]
+fn connections_of_an_archive_have_their_account() {
+    let folder = tempfile::tempdir().unwrap();
+    let archive = fixtures().join("bundles/healthy/epoch-000.zip");
+    let arguments = [
+        archive.to_str().unwrap(),
+        "--format",
+        "jsonl",
+        "--table",
+        "connections",
+        "--out",
+        "tables",
+    ];
+    assert_eq!(export(folder.path(), &arguments).0, Some(0));
+    let all = lines(&folder.path().join("tables/connections.jsonl"));
+    let of_servers = all.iter().filter(|row| row["asked_account"].is_null());
+    let accounts: Vec<&str> = of_servers.map(|row| row["account"].as_str().unwrap()).collect();
+    assert_eq!(accounts, ["APP", "APP", "APP", "APP", "APP", "SYS"]);
+}
+
 #[test]
 fn nothing_is_written_twice_and_mistakes_are_named() {
     let folder = tempfile::tempdir().unwrap();

@@ -106,7 +106,8 @@ impl Job<'_> {
 pub(super) fn cache(checks: &[&'static Check]) -> DecodeCache {
     let reads_settings = checks.iter().any(|check| check.reads_settings());
     let columns = checks.iter().flat_map(|check| check.columns()).copied();
-    DecodeCache::default().with_settings(reads_settings).with_layout(Layout::new(columns))
+    let cache = DecodeCache::default().with_settings(reads_settings).without_copies();
+    cache.with_layout(Layout::new(columns))
 }
 
 /// The place of each epoch of a system in time and in its track.

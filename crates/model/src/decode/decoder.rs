@@ -41,6 +41,8 @@ pub struct DecodeCache {
     rows_only: bool,
     /// Whether somebody wants to know what the collector expected.
     pub(super) expected: bool,
+    /// Whether somebody wants the second copy that an archive has of each stream and connection.
+    pub(super) copies: bool,
     /// Whether replies may come again. In a single epoch they do not, and keeping them takes memory.
     repeats: bool,
     /// How many threads work on one epoch.
@@ -58,6 +60,7 @@ impl Default for DecodeCache {
             layout: Layout::of_joins(),
             rows_only: false,
             expected: true,
+            copies: true,
             repeats: true,
             threads: 1,
         }
@@ -87,6 +90,13 @@ impl DecodeCache {
     #[must_use]
     pub fn without_expected(self) -> Self {
         Self { expected: false, ..self }
+    }
+
+    /// The same cache, for somebody who wants each stream and connection of an archive once. The file of a stream
+    /// is read only if JSZ of its server lacks the stream, and the list of an account gives no rows.
+    #[must_use]
+    pub fn without_copies(self) -> Self {
+        Self { copies: false, ..self }
     }
 
     /// The same cache, for so many epochs.
@@ -161,6 +171,7 @@ impl<'a> ReplyDecoder<'a> {
             settings: cache.settings,
             layout: &cache.layout,
             rows_only: cache.rows_only,
+            copies: cache.copies,
             streams: AtomicU64::new(0),
         };
         Self { parser, cache, stopped: AtomicBool::new(false) }

@@ -91,6 +91,9 @@ fn read(
         if store.is_over_limit() {
             decoder.stop();
         }
+        if !cache.copies {
+            reader.leave_out(|| store.reported_streams());
+        }
     }
     let mut problems = reader.problems();
     let (epoch, remarks) = store.finish();

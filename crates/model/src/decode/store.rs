@@ -11,6 +11,8 @@ use super::parse::{self, Content, NO_SERVER, ParsedReply, ServerReply};
 use crate::epoch::{
     ConnzPage, Epoch, InstanceReply, Malformed, ServerIdentity, ServiceRecord, Sighting,
 };
+use crate::intake::StreamCopies;
+use crate::rows::tables::{Account, stream};
 use crate::rows::{ReplyRows, Scope};
 
 /// Rows on a page of CONNZ if neither the request nor the reply says how many.
@@ -39,6 +41,18 @@ impl<'a> Store<'a> {
     /// Whether the epoch is over a limit, so that no further reply counts.
     pub(super) fn is_over_limit(&self) -> bool {
         self.limits.is_exceeded()
+    }
+
+    /// The streams that servers have reported so far.
+    pub(super) fn reported_streams(&self) -> StreamCopies<'_> {
+        let mut all = StreamCopies::default();
+        for record in &self.epoch.jsz {
+            all.extend(record.rows().filter_map(|row| {
+                let account = row.above::<Account>().text(stream::account::ID)?;
+                Some([&record.server.id, account, row.text(stream::NAME)?].map(SmolStr::as_str))
+            }));
+        }
+        all
     }
 
     /// The epoch, and remarks on its limits.

@@ -40,6 +40,7 @@ pub use digest::Inputs;
 pub use error::IntakeError;
 pub use index::EpochIndex;
 pub use input::Input;
+pub(crate) use lines::StreamCopies;
 pub use lines::{Decode, OnLine, ReadLine};
 pub use origin::EpochReader;
 pub use problem::Problem;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use nats_hindsight_snapshot::Endpoint;
 
 use super::archive::{ArchiveEpoch, ArchiveReader};
-use super::lines::{Decode, OnLine};
+use super::lines::{Decode, OnLine, StreamCopies};
 use super::problem::Problem;
 use super::snapshot::{FrameRef, SnapshotEpoch, SnapshotReader};
 
@@ -102,6 +102,13 @@ impl<T: Send> EpochReader<'_, T> {
             reader.is_sound = Some(is_sound);
         }
         self
+    }
+
+    /// If the files of an archive that hold one stream each are next, leaves out those of the `reported` streams.
+    pub(crate) fn leave_out<'s>(&mut self, reported: impl FnOnce() -> StreamCopies<'s>) {
+        if let LineReader::Archive(reader) = &mut self.lines {
+            reader.leave_out(reported);
+        }
     }
 
     /// Gives the next lines, which may be none, to `each`; `false` after the last. Lines that do not belong where

@@ -160,7 +160,12 @@ impl<'a, T> Row<'a, T> {
     }
 }
 
-impl Row<'_, AnyTable> {
+impl<'a> Row<'a, AnyTable> {
+    /// The row as one of its table, or the row of a table that it stands in.
+    pub fn of_table<T: Table>(&self) -> Option<Row<'a, T>> {
+        self.place.within(T::KIND).map(Place::row)
+    }
+
     /// The rows of a table that this row has, at any depth.
     pub(crate) fn all_of(self, table: TableKind) -> Vec<Self> {
         let Some((above, _)) = table.list() else { return vec![self] };

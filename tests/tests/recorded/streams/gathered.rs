@@ -1,7 +1,12 @@
 //! Edits of recorded archives for situations that none shows: domains, servers with the same name,
 //! streams under a foreign account or without a cluster.
 
+use std::collections::BTreeSet;
+
+use nats_hindsight_model::decode::{DecodeCache, load};
 use nats_hindsight_model::streams::Doubt;
+use nats_hindsight_model::{JoinCache, View};
+use nats_hindsight_snapshot::Endpoints;
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
@@ -253,10 +258,22 @@ fn a_damaged_file_affects_only_itself() {
     let path = archive.tagged("stream", "ORDERS").swap_remove(0);
     archive.entries.insert(path, b"{\"name\":".to_vec());
     let intake = held(archive.pack());
-    let (_, problems) =
-        super::decode::load(&intake.epochs[0], &|_| true, &super::decode::DecodeCache::default());
+    let (_, problems) = load(&intake.epochs[0], &|_| true, &DecodeCache::default());
     assert_eq!(problems.len(), 1, "{problems:?}");
     assert_eq!(counts(&only(&intake)), [2, 4, 0, 0, 0]);
+}
+
+#[test]
+fn without_copies_only_the_files_of_a_server_without_jsz_are_read() {
+    let mut archive = Archive::open(NEWEST);
+    archive.remove(|tag| tag("artifact_type") == "jetstream_info" && tag("server") == "a2");
+    let intake = held(archive.pack());
+    let (epoch, _) = load(&intake.epochs[0], &|_| true, &DecodeCache::default().without_copies());
+    let files = epoch.jsz.iter().filter(|record| record.filed);
+    let servers: BTreeSet<_> = files.map(|file| file.server.name.as_deref()).collect();
+    assert_eq!(servers, BTreeSet::from([Some("a2")]));
+    let streams = View::new(&epoch, Endpoints::ALL, &JoinCache::default()).streams();
+    assert_eq!([counts(&streams), counts(&only(&intake))], [[2, 4, 0, 0, 0]; 2]);
 }
 
 /// A truncated archive has no manifest. The paths of its files still identify them.

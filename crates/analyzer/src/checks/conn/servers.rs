@@ -52,8 +52,12 @@ pub(in crate::checks) fn open_connections<T>(
             Extent::All => {}
             Extent::Selected => return Some(Err(Reason::ConnectionsSelected)),
             Extent::Incomplete => return Some(Err(Reason::ConnectionsIncomplete)),
-            // The oldest gatherer asks without subscriptions. Such pages make no list, but the server did answer.
-            Extent::Nothing if clients.0.contains_key(id) => {
+            // Gatherers ask for accounts without subscriptions, the oldest for everything.
+            // Such pages make no list, but the server did answer.
+            Extent::Nothing
+                if clients.0.contains_key(id)
+                    || view.owners().is_some_and(|all| all.contains_key(id)) =>
+            {
                 return Some(Err(Reason::ConnectionsIncomplete));
             }
             Extent::Nothing => return None,

@@ -38,6 +38,8 @@ pub(super) struct Parser<'a> {
     pub(super) layout: &'a Arc<Layout>,
     /// Whether only rows are wanted of servers.
     pub(super) rows_only: bool,
+    /// Whether the connections of single accounts are wanted as rows. The list of their server has them, too.
+    pub(super) copies: bool,
     /// Streams parsed so far, by all threads.
     pub(super) streams: AtomicU64,
 }
@@ -130,17 +132,18 @@ impl Parser<'_> {
     fn parse_ids(&self, line: &Reply<'_>, body: &Body<'_>) -> Result<ServerReply, String> {
         static OF_IDS: LazyLock<Arc<Layout>> =
             LazyLock::new(|| Arc::new(Layout::new([open::ID.declared()])));
-        let has_ids = self.layout.reads(TableKind::Connections);
+        let wants_rows = self.copies || line.filter().is_none();
+        let has_ids = wants_rows && self.layout.reads(TableKind::Connections);
         let layout = if has_ids { self.layout } else { &OF_IDS };
         let reply = servers::parse_rows(line, body, layout, &self.quota())?;
         let page = reply.rows.as_ref().and_then(|(table, rows)| Row::whole(*table, rows));
         let reply =
             ServerReply { content: page.map(connections::ids).unwrap_or_default(), ..reply };
-        Ok(if has_ids {
-            reply
-        } else {
-            self.with_rows(ServerReply { rows: None, ..reply }, line, body)
-        })
+        if has_ids {
+            return Ok(reply);
+        }
+        let reply = ServerReply { rows: None, ..reply };
+        Ok(if wants_rows { self.with_rows(reply, line, body) } else { reply })
     }
 
     /// Adds the rows that checks read. This parses the reply a second time, because the census accepts

@@ -224,7 +224,7 @@ impl<'a, 'r> Run<'a, 'r> {
             }
             let kind = PageKind { endpoint: endpoint.clone(), of_stream: false };
             let account = artifact.account.as_ref();
-            let label = PageLabel { kind, account, sender: sender.as_ref() };
+            let label = PageLabel { kind, account, stream: None, sender: sender.as_ref() };
             self.pages.add_entry(label, *entry, stored(*entry));
         }
         let missing = u64::from(artifact.missing);

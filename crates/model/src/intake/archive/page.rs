@@ -40,6 +40,8 @@ pub(super) struct Page<'a> {
     pub(super) kind: &'a PageKind,
     /// Account it is restricted to.
     pub(super) account: Option<&'a Arc<str>>,
+    /// The stream that it holds, as the archive names it.
+    pub(super) stream: Option<&'a Arc<str>>,
     /// The server that sent it, for pages that do not say it themselves.
     pub(super) sender: Option<&'a Arc<Sender>>,
     pub(super) bytes: PageBytes<'a>,

@@ -1,4 +1,4 @@
-//! The pages of one epoch, stored compactly: one takes four numbers.
+//! The pages of one epoch, stored compactly: one takes five numbers.
 //!
 //! A large archive has tens of thousands of pages, but few different endpoints, servers and
 //! accounts. The pages of every archive of a sequence are held until it is read.
@@ -19,8 +19,9 @@ use super::sender::Sender;
 #[derive(Clone, Copy, Debug)]
 struct Row {
     kind: u32,
-    /// Position of the account it is restricted to, counted from 1; 0 for none.
+    /// Positions of the account and the stream it is restricted to, counted from 1; 0 for none.
     account: u32,
+    stream: u32,
     /// Position of its sender, counted from 1; 0 for none.
     sender: u32,
     /// Index of its entry in the archive, unless it is in memory.
@@ -32,7 +33,8 @@ struct Row {
 pub(in crate::intake) struct Pages {
     rows: Box<[Row]>,
     kinds: Box<[PageKind]>,
-    accounts: Box<[Arc<str>]>,
+    /// Names of accounts and streams.
+    names: Box<[Arc<str>]>,
     senders: Box<[Arc<Sender>]>,
     /// The bytes of each page, if they are in memory; empty if pages are entries of an archive.
     bodies: Box<[Arc<[u8]>]>,
@@ -49,7 +51,8 @@ impl Pages {
         self.rows.iter().enumerate().filter_map(|(at, row)| {
             Some(Page {
                 kind: self.kinds.get(row.kind as usize)?,
-                account: nth(&self.accounts, row.account),
+                account: nth(&self.names, row.account),
+                stream: nth(&self.names, row.stream),
                 sender: nth(&self.senders, row.sender),
                 bytes: self
                     .bodies
@@ -86,7 +89,7 @@ fn nth<T>(all: &[T], position: u32) -> Option<&T> {
 pub(super) struct PagesBuilder {
     rows: Vec<Row>,
     kinds: Numbered<PageKind>,
-    accounts: Numbered<Arc<str>>,
+    names: Numbered<Arc<str>>,
     senders: Numbered<Arc<Sender>>,
     bodies: Vec<Arc<[u8]>>,
     stored: u64,
@@ -96,6 +99,7 @@ pub(super) struct PagesBuilder {
 pub(super) struct PageLabel<'a> {
     pub(super) kind: PageKind,
     pub(super) account: Option<&'a Arc<str>>,
+    pub(super) stream: Option<&'a Arc<str>>,
     pub(super) sender: Option<&'a Arc<Sender>>,
 }
 
@@ -112,11 +116,13 @@ impl PagesBuilder {
         self.bodies.push(Arc::clone(body));
     }
 
-    fn add(&mut self, PageLabel { kind, account, sender }: PageLabel<'_>, entry: u32, stored: u64) {
-        let account = account.map_or(0, |account| self.accounts.number(account));
+    fn add(&mut self, label: PageLabel<'_>, entry: u32, stored: u64) {
+        let PageLabel { kind, account, stream, sender } = label;
+        let [account, stream] =
+            [account, stream].map(|name| name.map_or(0, |name| self.names.number(name)));
         let sender = sender.map_or(0, |sender| self.senders.number(sender));
         let kind = self.kinds.number(&kind).saturating_sub(1);
-        self.rows.push(Row { kind, account, sender, entry });
+        self.rows.push(Row { kind, account, stream, sender, entry });
         self.stored = self.stored.saturating_add(stored);
     }
 
@@ -124,7 +130,7 @@ impl PagesBuilder {
         Pages {
             rows: self.rows.into(),
             kinds: self.kinds.all.into(),
-            accounts: self.accounts.all.into(),
+            names: self.names.all.into(),
             senders: self.senders.all.into(),
             bodies: self.bodies.into(),
             stored: self.stored,
@@ -184,8 +190,12 @@ mod tests {
             (kind(Endpoint::JSZ, false), None, Some(server("N1"))),
         ];
         for (at, (kind, account, sender)) in all.iter().enumerate() {
-            let label =
-                PageLabel { kind: kind.clone(), account: *account, sender: sender.as_ref() };
+            let label = PageLabel {
+                kind: kind.clone(),
+                account: *account,
+                stream: None,
+                sender: sender.as_ref(),
+            };
             builder.add_entry(label, 10 + at, 5);
         }
         let pages = builder.finish();

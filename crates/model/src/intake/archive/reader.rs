@@ -13,7 +13,7 @@ use nats_hindsight_snapshot::lines::{CaptureLine, Status};
 use super::epoch::{ArchiveEpoch, Entries};
 use super::page::{Detail, Page, PageBytes, PageError};
 use crate::intake::input::InputSource;
-use crate::intake::lines::{Decode, OnLine, ReadLine};
+use crate::intake::lines::{Decode, OnLine, ReadLine, StreamCopies};
 use crate::intake::problem::Problem;
 use crate::order::Order as _;
 
@@ -34,6 +34,8 @@ pub(in crate::intake) struct ArchiveReader<'a, T> {
     /// The wanted pages, and how many of them were returned.
     pages: Vec<Page<'a>>,
     done: usize,
+    /// The wanted files of single streams. They become pages once all others are returned.
+    files: Vec<Page<'a>>,
     /// What was read of the pages behind these.
     ahead: Vec<ReadPage<T>>,
     /// The wanted requests, which are returned behind all pages.
@@ -66,12 +68,13 @@ impl<'a, T: Send> ArchiveReader<'a, T> {
         uuid: &'a str,
         wanted: &dyn Fn(&Endpoint) -> bool,
     ) -> Self {
-        let pages: Vec<Page<'a>> =
-            epoch.pages.iter().filter(|page| wanted(&page.kind.endpoint)).collect();
+        let all = epoch.pages.iter().filter(|page| wanted(&page.kind.endpoint));
+        let (files, pages): (Vec<Page<'a>>, Vec<Page<'a>>) =
+            all.partition(|page| page.kind.of_stream);
         let captures: Vec<&CaptureLine> =
             epoch.captures.iter().filter(|capture| wanted(&capture.endpoint)).collect();
         let mut problems = Vec::new();
-        let entries = epoch.entries.as_ref().filter(|_| !pages.is_empty());
+        let entries = epoch.entries.as_ref().filter(|_| !pages.is_empty() || !files.is_empty());
         let archive = entries.and_then(|entries| {
             let opened = OpenArchive::open(entries, &epoch.input);
             opened
@@ -84,6 +87,7 @@ impl<'a, T: Send> ArchiveReader<'a, T> {
             archive,
             pages,
             done: 0,
+            files,
             ahead: Vec::new(),
             captures,
             threads,
@@ -96,12 +100,24 @@ impl<'a, T: Send> ArchiveReader<'a, T> {
         self.threads = threads.max(1);
     }
 
+    /// If the files of single streams are next, leaves out those of the `reported` streams.
+    pub(in crate::intake) fn leave_out<'s>(&mut self, reported: impl FnOnce() -> StreamCopies<'s>) {
+        if self.done == self.pages.len() && !self.files.is_empty() {
+            let reported = reported();
+            let copy = |file: &Page<'a>| Some([file.target()?, &**file.account?, &**file.stream?]);
+            self.files.retain(|file| copy(file).is_none_or(|copy| !reported.contains(&copy)));
+        }
+    }
+
     /// The replies of the next pages, decoded; behind all of them, how the requests went.
     pub(in crate::intake) fn next_lines(
         &mut self,
         decode: &Decode<'_, T>,
         each: &mut OnLine<'_, T>,
     ) -> bool {
+        if self.done == self.pages.len() {
+            self.pages.append(&mut self.files);
+        }
         if self.done < self.pages.len() {
             self.next_replies(decode, each);
             return true;
@@ -239,7 +255,10 @@ mod tests {
                 format!("{{\"server\":{{\"id\":\"N\"}},\"data\":{number}}}").into_bytes();
             body.resize(length, b' ');
             let kind = PageKind { endpoint: Endpoint::VARZ, of_stream: false };
-            builder.add_body(PageLabel { kind, account: None, sender: None }, &Arc::from(body));
+            builder.add_body(
+                PageLabel { kind, account: None, stream: None, sender: None },
+                &Arc::from(body),
+            );
         }
         ArchiveEpoch {
             input: Arc::new(InputSource::held("saved".to_owned(), Arc::default(), true)),

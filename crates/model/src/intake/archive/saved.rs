@@ -175,5 +175,5 @@ fn add_page(
     }
     let kind = PageKind { endpoint: reply.endpoint.clone(), of_stream: false };
     let sender = server.and_then(|id| servers.get(id));
-    pages.add_body(PageLabel { kind, account: None, sender }, &reply.body);
+    pages.add_body(PageLabel { kind, account: None, stream: None, sender }, &reply.body);
 }

@@ -51,8 +51,8 @@ impl StreamServers {
         let sender = self.find(artifact);
         for entry in &artifact.pages {
             let kind = PageKind { endpoint: Endpoint::JSZ, of_stream: true };
-            let label =
-                PageLabel { kind, account: artifact.account.as_ref(), sender: Some(&sender) };
+            let (account, stream) = (artifact.account.as_ref(), artifact.stream.as_ref());
+            let label = PageLabel { kind, account, stream, sender: Some(&sender) };
             pages.add_entry(label, *entry, stored(*entry));
         }
     }

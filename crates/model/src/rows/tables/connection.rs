@@ -79,7 +79,7 @@ pub mod open {
         NAME: SmolStr = "name" or Zero;
         /// Language of the client library.
         LANG: SmolStr = "lang" or Zero;
-        /// Account, if it was asked for.
+        /// Account, if it was asked for. An archive has it in another reply, where exports and own checks find it.
         ACCOUNT: SmolStr = "account" or Zero;
         /// User, if it was asked for. The collector hides those that a configuration names.
         USER: SmolStr = "authorized_user" or Zero;

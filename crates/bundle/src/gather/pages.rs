@@ -213,7 +213,9 @@ fn claim<'n>(
         problems.add(Problem::new("manifest_repeats", text).of(path));
         return None;
     }
-    entries.iter().for_each(|index| names.named[*index].set(true));
+    for index in entries {
+        names.named[*index].set(true);
+    }
     if entries.is_empty() {
         let text = "is in the manifest but missing from the archive";
         problems.add(Problem::new("entry_missing", text).of(path));

@@ -193,7 +193,7 @@ pub(crate) fn run(args: &AnalyzeArgs, color: Color) -> Result<ExitCode, CliError
     match (args.format, view::text(&report, args)?) {
         (Format::Text, Some(view)) => print(color, |style| view.render(&report, style))?,
         (Format::Json, _) => {
-            json::write(&report, &mut io::stdout().lock()).map_err(CliError::stdout)?
+            json::write(&report, &mut io::stdout().lock()).map_err(CliError::stdout)?;
         }
         (format, _) => print(color, |style| render(&report, format, style, &changes))?,
     }

@@ -1,4 +1,5 @@
-//! In an archive the connections of a server do not name their accounts. Only the lists of single accounts do.
+//! In an archive the connections of a server name neither user nor account. Only the lists of single accounts say
+//! whose they are.
 
 use nats_hindsight_tests::bundles::{Archive, held};
 use serde_json::{Value, json};
@@ -51,4 +52,14 @@ fn a_connection_near_the_limit_of_its_account_is_found() {
 fn a_connection_of_an_unknown_account_may_be_near_its_limit() {
     let archive = without_lists_of_accounts(with_limit(11));
     assert_eq!(verdicts("ACCOUNTS_006", &archive), ["unknown(field_unseen)"]);
+}
+
+#[test]
+fn credentials_that_nobody_asked_for_are_not_called_good() {
+    let mut archive = Archive::open("healthy/epoch-000.zip");
+    archive.each("artifact_type", "variables", |_, document| {
+        document["data"]["trusted_operators_jwt"] = json!(["a JWT"]);
+    });
+    let judged = judged_by(&["HINT_004"], &held(archive.pack()));
+    assert_eq!(judged.verdicts("HINT_004", "A/a1"), ["unknown(not_asked)"]);
 }

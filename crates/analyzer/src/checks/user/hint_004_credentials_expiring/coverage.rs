@@ -105,6 +105,10 @@ fn server_coverage(facts: &UserFacts, listing: &Listing) -> ServerCoverage {
         _ if !listing.complete => ServerCoverage::Incomplete(Reason::ConnectionsIncomplete),
         // Its lists do not show whether its users have JWTs.
         None => ServerCoverage::Incomplete(Reason::NotAsked),
+        // `nats audit gather` asks without `auth`, and then no connection has its JWT.
+        Some(true) if listing.rows > 0 && listing.jwts == 0 => {
+            ServerCoverage::Incomplete(Reason::NotAsked)
+        }
         Some(true) if listing.without_user > 0 => ServerCoverage::Incomplete(Reason::JwtUnreadable),
         Some(true) => ServerCoverage::Complete { services_only: !listing.unrestricted },
     }

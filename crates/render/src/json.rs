@@ -1,6 +1,6 @@
 //! The report as JSON, for machines and for `jq`.
 
-use std::io::{self, BufWriter, Write as _};
+use std::io::{self, BufWriter};
 use std::mem::take;
 
 use serde::Serialize;
@@ -21,7 +21,7 @@ pub fn render<T: Serialize>(value: &T) -> String {
 
 /// The same, written piece by piece: a report may have many megabytes.
 pub fn write<T: Serialize>(value: &T, out: &mut dyn io::Write) -> io::Result<()> {
-    write_with(value, true, out)
+    write_with(value, true, BufWriter::with_capacity(PIECE, out))
 }
 
 /// The same on one line.
@@ -36,8 +36,7 @@ fn text<T: Serialize>(value: &T, indents: bool) -> String {
     String::from_utf8(out).unwrap_or_default()
 }
 
-fn write_with<T: Serialize>(value: &T, indents: bool, out: &mut dyn io::Write) -> io::Result<()> {
-    let mut out = BufWriter::with_capacity(PIECE, out);
+fn write_with<T: Serialize>(value: &T, indents: bool, mut out: impl io::Write) -> io::Result<()> {
     let formatter = Harmless { indents, ..Harmless::default() };
     value.serialize(&mut serde_json::Serializer::with_formatter(&mut out, formatter))?;
     out.write_all(b"\n")?;

@@ -138,7 +138,9 @@ fn a_stream_that_is_not_sound_is_a_damaged_page() {
     let only_files = edited(&with_streams(), "/jetstream_info/0001.json", |bytes| {
         *bytes = String::from_utf8_lossy(bytes).replace("stream_detail", "other").into();
     });
-    for damage in [r#""state"::"#, r#""name":"twice","state":"#, r#""a":1}{"state":"#] {
+    for damage in
+        [r#""state"::"#, r#""name":"twice","state":"#, r#""a":1}{"state":"#, r#""a":1},{"state":"#]
+    {
         let archive = edited(&only_files, "/stream_info/0001.json", |bytes| {
             *bytes = String::from_utf8_lossy(bytes).replacen(r#""state":"#, damage, 1).into();
         });

@@ -107,7 +107,8 @@ impl<'a> Page<'a> {
             (detail, decode(&Reply { body: Some(Body::new(body)), ..self.reply(detail) }))
         };
         if let Some(is_sound) = is_sound
-            && let Some(read) = self.unchecked(bytes).map(|body| decode(&body, Detail::Full))
+            && let Some(read) =
+                self.unchecked_account(bytes).map(|body| decode(&body, Detail::Full))
             && is_sound(&read.1)
         {
             return Ok(read);
@@ -123,12 +124,8 @@ impl<'a> Page<'a> {
         Ok(decode(&body, detail))
     }
 
-    /// A stream or an account in its envelope, without a pass over it. Each server has a page for each of them.
-    fn unchecked(&self, bytes: &[u8]) -> Option<Vec<u8>> {
-        if self.kind.of_stream {
-            let stream = first_field(bytes, b"\"name\"").and_then(|_| utf8(bytes))?;
-            return Some(wrap_stream(self.sender?, self.account.map(AsRef::as_ref), stream));
-        }
+    /// An account in the envelope of ACCOUNTZ, without a pass over it. There is one for each account and server.
+    fn unchecked_account(&self, bytes: &[u8]) -> Option<Vec<u8>> {
         let sender =
             self.sender.filter(|sender| sender.id.is_some() && self.is_bare_account(bytes))?;
         Some(wrap_account(sender, data_of(bytes)?))
@@ -194,13 +191,10 @@ impl<'a> Page<'a> {
 /// Whether a reply begins with the server, as envelopes do. Then it need not be parsed to know that
 /// it has one.
 fn begins_with_server(bytes: &[u8]) -> bool {
-    first_field(bytes, b"\"server\"").is_some_and(|value| value.starts_with(b"{"))
-}
-
-/// The value of the first field of an object and all behind it, if that field has this quoted name.
-fn first_field<'b>(object: &'b [u8], name: &[u8]) -> Option<&'b [u8]> {
-    let pass = |rest: &'b [u8], part: &[u8]| rest.trim_ascii_start().strip_prefix(part);
-    [b"{", name, b":"].into_iter().try_fold(object, pass).map(<[u8]>::trim_ascii_start)
+    let rest = bytes.trim_ascii_start().strip_prefix(b"{").map(<[u8]>::trim_ascii_start);
+    let rest = rest.and_then(|rest| rest.strip_prefix(b"\"server\""));
+    let rest = rest.map(<[u8]>::trim_ascii_start).and_then(|rest| rest.strip_prefix(b":"));
+    rest.is_some_and(|rest| rest.trim_ascii_start().starts_with(b"{"))
 }
 
 /// The reply in a usual envelope, unchecked.

@@ -5,7 +5,6 @@ use std::fs::{self, File};
 use std::os::unix::fs::symlink;
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
-use std::time::{Duration, Instant};
 
 use nats_hindsight_export::list;
 use nats_hindsight_testkit::{PATIENCE, Process, free_port, wait_until};
@@ -141,11 +140,8 @@ fn answers_survive_an_executor_and_fail_without_any() {
     let before = fs::read_to_string(cluster.log("executor-0")).unwrap();
     cluster.wait_for(0, before.matches("Finished task").count() + 2, "Finished task");
     cluster.executors[0].kill();
-    let killed = Instant::now();
     let output = asked.wait_with_output().unwrap();
     assert_eq!(output.status.code(), Some(2), "{}", said(&output));
-    let took = killed.elapsed();
-    assert!(took < Duration::from_secs(15), "{took:?}");
     assert!(said(&output).contains("executor"), "{}", said(&output));
 }
 

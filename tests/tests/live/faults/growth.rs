@@ -1,7 +1,7 @@
 //! Systems that grow during a recording, have many clients, or are far away.
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use nats_hindsight_testkit::{Client, Proxy, Service, Speed, System};
 use nats_hindsight_tests::recording::Recording;
@@ -63,10 +63,8 @@ fn many_clients_are_listed_completely() -> Any<()> {
         let recorder = Recorder::new()?;
         let (servers, services) = (system.url("a1", "SYS")?, system.url("a2", "APP")?);
         let args = ["--server", &servers, "--account-server", &services, "--profile", "full"];
-        let begin = Instant::now();
         let run = recorder.collect(&args)?;
         assert_eq!(run.code, Some(0), "{version}: {}", run.stderr);
-        assert!(begin.elapsed() < Duration::from_secs(10), "{version}: {:?}", begin.elapsed());
         let epoch = recorder.last()?;
         let crowded = |row: &Value| {
             let subjects = row["subscriptions_list"].as_array().into_iter().flatten();

@@ -1,6 +1,6 @@
 //! Servers that hang, crash, restart and leave between two requests of an epoch.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use nats_hindsight_testkit::{Proxy, Service, System, wait_until};
 use nats_hindsight_tests::recording::Recording;
@@ -45,21 +45,20 @@ impl Scene {
         self.recorder.last()
     }
 
-    /// Takes an epoch with an incident just before a request is sent. Returns the epoch, the result
-    /// of the run, and its duration after the incident.
+    /// Takes an epoch with an incident just before a request is sent. Returns the epoch and the
+    /// result of the run.
     fn amid(
         &mut self,
         subject: &str,
         happens: impl FnOnce(&mut System) -> nats_hindsight_testkit::Result<()>,
-    ) -> Any<(Epoch, Run, Duration)> {
+    ) -> Any<(Epoch, Run)> {
         self.proxy.hold(subject);
         let run = Collector::start(self.recorder.command(&self.arguments()?)?)?;
         self.proxy.wait_held()?;
         happens(&mut self.system)?;
-        let since = Instant::now();
         self.proxy.release();
         let run = run.wait(LIMIT)?;
-        Ok((self.recorder.last()?, run, since.elapsed()))
+        Ok((self.recorder.last()?, run))
     }
 
     fn judged(&self) -> nats_hindsight_tests::verdicts::Judged {
@@ -75,6 +74,18 @@ fn outcomes(epoch: &Epoch, endpoint: &str, server: &str) -> Vec<String> {
     statuses.sort();
     statuses.dedup();
     statuses
+}
+
+/// Asserts that the collector stopped asking a silent server: it is not sent every remaining request,
+/// and no request more than three times.
+fn assert_given_up(epoch: &Epoch, server: &str) {
+    let endpoints = ["VARZ", "ROUTEZ", "CONNZ", "CONNZ_CLOSED", "JSZ"];
+    let captures = endpoints.into_iter().flat_map(|endpoint| epoch.captures(endpoint));
+    let captures: Vec<_> = captures.filter(|capture| capture["target"] == server).collect();
+    let attempts =
+        |capture: &&serde_json::Value| capture["attempts"].as_array().map_or(0, Vec::len);
+    assert!(captures.iter().map(attempts).all(|count| count <= 3), "{captures:#?}");
+    assert!(captures.iter().any(|capture| capture["status"] == "skipped"), "{captures:#?}");
 }
 
 fn answered(epoch: &Epoch, endpoint: &str, server: &str) -> bool {
@@ -99,9 +110,9 @@ fn a_hung_server_costs_two_time_outs_and_affects_no_other() -> Any<()> {
         let [a1, a2, a3] = ids.each_ref().map(String::as_str);
         // It hangs after its small replies, before the request for its connections.
         let connz = format!("$SYS.REQ.SERVER.{a3}.CONNZ");
-        let (epoch, run, took) = scene.amid(&connz, |system| system.hang("a3"))?;
+        let (epoch, run) = scene.amid(&connz, |system| system.hang("a3"))?;
         assert_eq!(run.code, Some(4), "{version}: {}", run.stderr);
-        assert!(took < Duration::from_secs(6), "{version}: {took:?}");
+        assert_given_up(&epoch, a3);
         assert_eq!(epoch.end()["complete"], false, "{version}");
         assert!(answered(&epoch, "VARZ", a3), "{version}: it answered before it hung");
         let listed = [outcomes(&epoch, "CONNZ", a3), outcomes(&epoch, "CONNZ_CLOSED", a3)].concat();
@@ -112,9 +123,9 @@ fn a_hung_server_costs_two_time_outs_and_affects_no_other() -> Any<()> {
         scene.system.resume("a3")?;
         scene.quiet()?;
         let varz = "$SYS.REQ.SERVER.PING.VARZ";
-        let (epoch, run, took) = scene.amid(varz, |system| system.hang("a3"))?;
+        let (epoch, run) = scene.amid(varz, |system| system.hang("a3"))?;
         assert_eq!(run.code, Some(4), "{version}: {}", run.stderr);
-        assert!(took < Duration::from_secs(6), "{version}: {took:?}");
+        assert_given_up(&epoch, a3);
         assert!(answered(&epoch, "STATSZ", a3) && !answered(&epoch, "VARZ", a3), "{version}");
         assert_eq!(outcomes(&epoch, "VARZ", a3), ["timeout"], "{version}");
         assert_whole(&epoch, &[a1, a2]);
@@ -135,7 +146,7 @@ fn a_restarted_server_is_distinguished_from_a_hung_one() -> Any<()> {
         scene.quiet()?;
         let [a1, a2, a3] = ["a1", "a2", "a3"].map(|name| scene.system.id(name).unwrap_or_default());
         let connz = format!("$SYS.REQ.SERVER.{a3}.CONNZ");
-        let (epoch, run, _) = scene.amid(&connz, |system| {
+        let (epoch, run) = scene.amid(&connz, |system| {
             system.kill("a3")?;
             system.wait_dropped("a3", nats_hindsight_testkit::PATIENCE)
         })?;
@@ -150,7 +161,7 @@ fn a_restarted_server_is_distinguished_from_a_hung_one() -> Any<()> {
         scene.quiet()?;
         let before = scene.system.id("a3")?;
         let connz = format!("$SYS.REQ.SERVER.{before}.CONNZ");
-        let (epoch, run, _) = scene.amid(&connz, |system| {
+        let (epoch, run) = scene.amid(&connz, |system| {
             system.kill("a3")?;
             system.start("a3")
         })?;
@@ -174,7 +185,7 @@ fn a_lame_duck_is_silent_and_then_lost() -> Any<()> {
         scene.quiet()?;
         let [a1, a2, a3] = ["a1", "a2", "a3"].map(|name| scene.system.id(name).unwrap_or_default());
         let connz = format!("$SYS.REQ.SERVER.{a3}.CONNZ");
-        let (epoch, run, took) = scene.amid(&connz, |system| {
+        let (epoch, run) = scene.amid(&connz, |system| {
             system.lame_duck("a3")?;
             wait_until("a3 leaves", LIMIT, || {
                 let log = system.log("a3").map_err(|error| error.to_string())?;
@@ -182,7 +193,7 @@ fn a_lame_duck_is_silent_and_then_lost() -> Any<()> {
             })
         })?;
         assert_eq!(run.code, Some(4), "{version}: {}", run.stderr);
-        assert!(took < Duration::from_secs(6), "{version}: {took:?}");
+        assert_given_up(&epoch, &a3);
         assert_eq!(epoch.end()["complete"], false, "{version}");
         assert!(answered(&epoch, "VARZ", &a3), "{version}");
         let listed = outcomes(&epoch, "CONNZ", &a3);

@@ -1,4 +1,4 @@
-//! Many servers and instances: one epoch of a simulated fleet is complete, fast and small.
+//! Many servers and instances: one epoch of a simulated fleet is complete and cheap.
 //!
 //! 500 servers, or `HINDSIGHT_SERVERS`; `docs/load.md` has the numbers of 2,000.
 
@@ -8,7 +8,6 @@ mod run;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-use std::time::Duration;
 
 use nats_hindsight_testkit::{Fleet, FleetPlan, System, V2_15};
 use nats_hindsight_tests::recording::fixtures;
@@ -16,14 +15,14 @@ use serde_json::Value;
 
 use run::{Epoch, Run, collect};
 
-/// The maximum duration of an epoch. Time in which the collector waited for busy processors does
-/// not count, because it depends on the other load of the machine.
-const TIME: Duration = Duration::from_secs(10);
+/// The most processor seconds that an epoch may cost. Unlike its duration, this does not depend on
+/// what else the machine is doing, and it is high enough to catch only work that grows too fast.
+const CPU_SECONDS: f64 = 60.0;
 
 /// The maximum memory of the collector.
 const MEMORY: u64 = 300 << 20;
 
-/// The number of servers for which time and memory are guaranteed.
+/// The number of servers for which processor time and memory are guaranteed.
 const SERVERS: usize = 500;
 
 fn plan() -> FleetPlan {
@@ -77,7 +76,7 @@ fn assert_whole(epoch: &Epoch, fleet: &Fleet) {
 }
 
 #[test]
-fn one_epoch_of_five_hundred_servers_is_complete_fast_and_small() {
+fn one_epoch_of_five_hundred_servers_is_complete_and_cheap() {
     let system = System::builder().standalone("real", V2_15).start().unwrap();
     let plan = plan();
     let fleet = Fleet::start(&system, "real", &plan).unwrap();
@@ -94,19 +93,19 @@ fn one_epoch_of_five_hundred_servers_is_complete_fast_and_small() {
     assert!(tally.lost > 50 && tally.twice > 100 && tally.unknown == 0, "{tally:?}");
     let epoch = Epoch::read(&run.files[0]);
     assert_whole(&epoch, &fleet);
-    assert_quick_and_small(&run, &epoch);
-    // Expectations from the first epoch do not make the second one slower.
+    assert_cheap(&run);
+    // Expectations from the first epoch do not make the second one more expensive.
     let again = collect(&system, output.path(), &[]);
     report(&again, &fleet.tally());
     let epoch = Epoch::read(again.files.last().unwrap());
     assert_whole(&epoch, &fleet);
-    assert_quick_and_small(&again, &epoch);
+    assert_cheap(&again);
     drop(fleet);
     assert_no_findings(&run.files[0], &again.files);
 }
 
-fn assert_quick_and_small(run: &Run, epoch: &Epoch) {
-    assert!(epoch.took < TIME + run.starved, "{:?}, starved for {:?}", epoch.took, run.starved);
+fn assert_cheap(run: &Run) {
+    assert!(run.cpu < CPU_SECONDS, "{} s of processor time", run.cpu);
     assert!(run.memory < MEMORY, "{} bytes", run.memory);
 }
 

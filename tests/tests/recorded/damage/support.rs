@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::ops::Range;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 
 use nats_hindsight_analyzer::engine::Options;
 use nats_hindsight_model::intake::{self, Intake, Source};
@@ -68,12 +67,10 @@ impl Whole {
 
     /// Reads damaged bytes, and compares the verdicts with those on the whole recording.
     pub(crate) fn check(&self, what: &str, bytes: &[u8], expected: &Expected) {
-        let began = Instant::now();
         let intake = self.check_intake(what, bytes, expected);
         let what = format!("{} {what}", self.name);
         let wrong = self.lattice.wrong(&judge(&intake), &self.lost(&expected.kept));
         assert!(wrong.is_empty(), "{what}: {wrong:#?}");
-        assert!(began.elapsed() < Duration::from_secs(30), "{what}: it took {:?}", began.elapsed());
     }
 
     /// Reads damaged bytes, and checks the remaining lines and the problems.

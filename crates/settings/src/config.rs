@@ -11,6 +11,7 @@ use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue, ValueDeserializer};
 
 use crate::excerpt::ConfigError;
+use crate::time::Span;
 use crate::{names, value};
 
 const SECTIONS: &[&str] =
@@ -57,7 +58,7 @@ fn section(key: &Key<'_>, value: &Value<'_>, settings: &mut Settings) -> Result<
         }),
         "retired" => entries(value, |entry| {
             let service = pattern(entry, &["from"])?;
-            let from = time(get(entry, "from").ok_or_else(|| missing(entry, "from"))?)?;
+            let from = time(get(entry, "from").ok_or_else(|| missing(entry, "from"))?)?.first;
             settings.exceptions.retired.push(Retired { service, from });
             Ok(())
         }),
@@ -180,7 +181,7 @@ fn accepted(entry: &Value<'_>) -> Result<Accepted, Mistake> {
         reason = format!("{reason} ({})", string(owner)?);
     }
     let subject = get(entry, "subject").map_or(Ok("*".to_owned()), string)?;
-    let until = get(entry, "until").map(time).transpose()?;
+    let until = get(entry, "until").map(time).transpose()?.map(|span| span.last);
     Ok(Accepted { code: code.to_owned(), subject, reason, until })
 }
 
@@ -210,13 +211,13 @@ fn pattern(entry: &Value<'_>, also: &[&str]) -> Result<Pattern, Mistake> {
     })
 }
 
-fn time(value: &Value<'_>) -> Result<jiff::Timestamp, Mistake> {
+fn time(value: &Value<'_>) -> Result<Span, Mistake> {
     let text = match value.get_ref() {
         DeValue::String(text) => text.to_string(),
         DeValue::Datetime(time) => time.to_string(),
         _ => return Err(expected(value, "a time such as 2026-11-21T09:00:00Z")),
     };
-    value::time(&text).map_err(|why| Mistake::at(value, why))
+    value::dated(&text).map_err(|why| Mistake::at(value, why))
 }
 
 fn versions(entry: &Value<'_>) -> Result<Vec<String>, Mistake> {

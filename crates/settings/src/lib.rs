@@ -4,9 +4,11 @@
 
 mod config;
 mod excerpt;
+mod file;
 pub mod names;
 pub mod own;
 pub mod size;
+pub mod time;
 pub mod value;
 
 use std::path::Path;
@@ -18,6 +20,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 pub use excerpt::ConfigError;
+pub use file::files_read;
 
 /// Why settings cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -52,7 +55,7 @@ impl ConfigFile {
     /// If one of them cannot be read, or a check has a mistake.
     pub fn open(path: &Path) -> Result<Self, SettingsError> {
         let shown = path.display().to_string();
-        let text = std::fs::read_to_string(path)
+        let text = file::read(path)
             .map_err(|source| SettingsError::Unreadable { path: shown.clone(), source })?;
         // Other sections may name these checks.
         if let Some(folder) = config::own_checks(&text) {

@@ -9,8 +9,8 @@ use std::{fs, io};
 use nats_hindsight_analyzer::checks::own::{Declaration, Mistake, declare};
 use toml::de::DeTable;
 
-use crate::SettingsError;
 use crate::excerpt::ConfigError;
+use crate::{SettingsError, file};
 
 /// Adds the checks in a folder to the rules. A folder that both an option and the configuration name counts
 /// once.
@@ -32,7 +32,7 @@ pub fn load(folder: &Path) -> Result<(), SettingsError> {
     }
     for path in paths {
         let shown = path.display().to_string();
-        let text = fs::read_to_string(&path)
+        let text = file::read(&path)
             .map_err(|source| SettingsError::Own { path: shown.clone(), source })?;
         read(&shown, &text)?;
     }

@@ -3,6 +3,12 @@ use nats_hindsight_analyzer::settings::{Setting, Settings};
 
 use crate::{config, set_one};
 
+/// Property tests draw the same inputs on every run.
+pub(crate) fn seeded() -> proptest::test_runner::Config {
+    let rng_seed = proptest::test_runner::RngSeed::Fixed(7);
+    proptest::test_runner::Config { rng_seed, failure_persistence: None, ..Default::default() }
+}
+
 fn read(text: &str) -> Result<Settings, String> {
     let mut settings = Settings::default();
     config::read("hindsight.toml", text, &mut settings)

@@ -1,11 +1,15 @@
 //! Parses durations, numbers and times in options and in the configuration.
 
 use jiff::Timestamp;
-use jiff::civil::{Date, DateTime};
-use jiff::tz::TimeZone;
 use nats_hindsight_analyzer::settings::Setting;
 
 use crate::size;
+use crate::time::{Span, Time};
+
+/// Most bytes of a duration.
+const LONGEST: usize = 100;
+
+const NANOS_PER_MS: i128 = 1_000_000;
 
 /// Parses the value of a threshold. The default value determines the type.
 pub(crate) fn threshold(text: &str, default: Setting) -> Result<Setting, String> {
@@ -29,57 +33,91 @@ pub(crate) fn threshold(text: &str, default: Setting) -> Result<Setting, String>
     }
 }
 
-/// Parses a duration such as `3s`, `5min`, `1h30m`, `24h` or `7d` into milliseconds.
+/// Parses a duration such as `3s`, `1h30m`, `1.5 s` or `41 days 1 h` into milliseconds. A fraction of
+/// a millisecond is rounded up, so that only zero is zero.
 pub fn duration_ms(text: &str) -> Result<i64, String> {
-    let refused =
-        || format!("`{text}` is not a duration; write it as `3s`, `5min`, `1h30m` or `24h`");
-    let mut rest = text.trim();
-    let mut millis: i64 = 0;
-    if rest.is_empty() {
-        return Err(refused());
+    if text.len() > LONGEST {
+        return Err(format!("a duration has at most {LONGEST} characters"));
     }
-    while !rest.is_empty() {
-        let digits = rest.find(|c: char| !c.is_ascii_digit()).ok_or_else(refused)?;
-        let (number, after) = rest.split_at(digits);
-        let letters = after.find(|c: char| !c.is_ascii_alphabetic()).unwrap_or(after.len());
-        let (unit, after) = after.split_at(letters);
-        let number: i64 = number.parse().map_err(|_| refused())?;
-        let part = number.checked_mul(unit_ms(unit).ok_or_else(refused)?).ok_or_else(refused)?;
-        millis = millis.checked_add(part).ok_or_else(refused)?;
-        rest = after.trim_start();
-    }
-    Ok(millis)
-}
-
-fn unit_ms(unit: &str) -> Option<i64> {
-    Some(match unit {
-        "ms" => 1,
-        "s" | "sec" => 1_000,
-        "m" | "min" => 60_000,
-        "h" => 3_600_000,
-        "d" | "day" | "days" => 86_400_000,
-        _ => return None,
+    let millis = duration_ns(text.trim()).map(|nanos| (nanos + NANOS_PER_MS - 1) / NANOS_PER_MS);
+    millis.and_then(|millis| i64::try_from(millis).ok()).ok_or_else(|| {
+        format!("`{text}` is not a duration; write it as `3s`, `5min`, `1h30m` or `24h`")
     })
 }
 
-/// Parses a time: RFC 3339, or a date with or without a time of day, both in UTC.
-pub fn time(text: &str) -> Result<Timestamp, String> {
-    let text = text.trim();
-    let civil = || -> Option<Timestamp> {
-        let at = match text.parse::<Date>() {
-            Ok(date) if !text.contains([':', 'T', ' ']) => date.at(0, 0, 0, 0),
-            _ => text.parse::<DateTime>().ok()?,
-        };
-        Some(at.to_zoned(TimeZone::UTC).ok()?.timestamp())
+fn duration_ns(text: &str) -> Option<i128> {
+    let mut rest = text.strip_prefix('+').unwrap_or(text);
+    let mut nanos = 0;
+    loop {
+        let (number, after) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit() && c != '.')?);
+        let after = after.trim_start();
+        let (unit, after) =
+            after.split_at(after.find(|c: char| !c.is_alphabetic()).unwrap_or(after.len()));
+        let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
+        let scale = 10_i128.pow(u32::try_from(fraction.len()).ok().filter(|digits| *digits <= 9)?);
+        let (whole, fraction) = (whole.parse::<u64>().ok()?, fraction.parse::<u64>().ok()?);
+        let unit = unit_ns(unit)?;
+        nanos += i128::from(whole) * unit + i128::from(fraction) * unit / scale;
+        rest = after.trim_start();
+        if rest.is_empty() {
+            return Some(nanos);
+        }
+    }
+}
+
+fn unit_ns(unit: &str) -> Option<i128> {
+    let millis = match unit {
+        "ns" => return Some(1),
+        "us" | "µs" | "μs" => return Some(1_000),
+        "ms" => 1,
+        "s" | "sec" | "second" | "seconds" => 1_000,
+        "m" | "min" | "minute" | "minutes" => 60_000,
+        "h" | "hour" | "hours" => 3_600_000,
+        "d" | "day" | "days" => 86_400_000,
+        _ => return None,
     };
-    text.parse().ok().or_else(civil).ok_or_else(|| {
-        format!("`{text}` is not a time; write it as `2026-11-21T09:00:00Z`, or `2026-11-21` for its first moment in UTC")
+    Some(millis * NANOS_PER_MS)
+}
+
+/// Parses a time that has its full date, and returns its first instant. Without a zone it is UTC.
+/// [`Time`] also reads times whose date comes from a recording, and gives upper bounds.
+pub fn time(text: &str) -> Result<Timestamp, String> {
+    dated(text).map(|span| span.first)
+}
+
+pub(crate) fn dated(text: &str) -> Result<Span, String> {
+    let time: Time = text.parse()?;
+    time.span().ok_or_else(|| {
+        format!(
+            "`{time}` lacks its date or year; write it as `2026-11-21T09:00:00Z` or `2026-11-21`"
+        )
     })
 }
 
 #[cfg(test)]
 mod tests {
+    use nats_hindsight_analyzer::words;
+    use proptest::prelude::*;
+
     use super::*;
+    use crate::tests::seeded;
+
+    proptest! {
+        #![proptest_config(seeded())]
+
+        #[test]
+        fn every_printed_duration_is_accepted(millis in 0..1_i64 << 40, shift in 0..40) {
+            let millis = millis >> shift;
+            let printed = words::duration_ms(millis);
+            prop_assert_eq!(duration_ms(&printed).map(words::duration_ms), Ok(printed));
+            prop_assert_eq!(duration_ms(&Setting::Duration(millis).to_string()), Ok(millis));
+        }
+
+        #[test]
+        fn no_duration_panics_or_is_negative(text in "([0-9]{1,21}|days|µs|[-+. smhd]|\\PC){0,12}") {
+            prop_assert!(duration_ms(&text).map_or(true, |millis| millis >= 0));
+        }
+    }
 
     #[test]
     fn durations_are_numbers_with_units() {
@@ -93,6 +131,12 @@ mod tests {
             ("7d", 604_800_000),
             ("250ms", 250),
             ("0s", 0),
+            ("30 s", 30_000),
+            ("7 d", 604_800_000),
+            ("1 day 2 h", 93_600_000),
+            ("0.3 s", 300),
+            ("1.5h", 5_400_000),
+            ("250 µs", 1),
         ] {
             assert_eq!(duration_ms(text), Ok(millis), "{text}");
         }
@@ -101,7 +145,8 @@ mod tests {
             "3",
             "s",
             "-3s",
-            "1.5h",
+            "1.5.1h",
+            "1 30s",
             "3 weeks",
             "99999999999999999d",
             "9223372036854775807s",

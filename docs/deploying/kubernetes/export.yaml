@@ -2,7 +2,8 @@
 #
 #   sed s/acme/globex/ export.yaml | kubectl apply -f -
 #
-# The volumes `recordings` and `lake` are yours; both can be buckets that a driver mounts.
+# The volumes `recordings` and `lake` are yours. Both can be buckets that a driver mounts, but the driver of `lake`
+# has to support renaming files. Only the user of this job can read the tables.
 ---
 apiVersion: batch/v1
 kind: Job

@@ -1,10 +1,11 @@
 //! One file for each table, or one for each table, system and day.
 
-use std::fs::{self, File, OpenOptions};
+use std::fs::File;
 use std::io::{self, BufWriter};
 use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
+use nats_hindsight_files::NewFolder;
 
 use super::{Format, Writer, writer};
 use crate::table::{Row, Table};
@@ -12,12 +13,15 @@ use crate::table::{Row, Table};
 /// Values that are collected before they are written. Many rows at once compress well.
 const VALUES: usize = 1 << 18;
 
-/// Where the rows of tables go.
+/// Where the rows of tables go. The files appear together when the export has finished, and only
+/// their owner can read them.
 pub struct Files {
     folder: PathBuf,
     format: Format,
     partitioned: bool,
     tables: Vec<Open>,
+    /// After the tables, so that their files are closed before an unfinished export is removed.
+    staged: NewFolder,
 }
 
 /// A table, and the file to which its rows go now.
@@ -41,13 +45,13 @@ impl Files {
         partitioned: bool,
         tables: impl IntoIterator<Item = Table>,
     ) -> io::Result<Self> {
-        fs::create_dir_all(folder)?;
-        if !partitioned && fs::read_dir(folder)?.next().is_some() {
+        let staged = NewFolder::create(folder)?;
+        if !partitioned && !staged.is_empty()? {
             return Err(exists("the folder is not empty; choose a new one".to_owned()));
         }
         let open = |table| Open { table, part: None, writer: None, rows: Vec::new() };
         let tables = tables.into_iter().map(open).collect();
-        Ok(Self { folder: folder.to_owned(), format, partitioned, tables })
+        Ok(Self { folder: folder.to_owned(), format, partitioned, tables, staged })
     }
 
     /// Refuses to write the same day of a system twice, before anything is written.
@@ -90,7 +94,7 @@ impl Files {
             }
             self.close(at)?;
         }
-        Ok(())
+        self.staged.commit()
     }
 
     fn write(&mut self, at: usize) -> io::Result<()> {
@@ -113,12 +117,8 @@ impl Files {
         let open = &mut self.tables[at];
         let name = &open.table.name;
         let file = match &open.part {
-            None => create(&self.folder.join(format!("{name}.{}", self.format.extension())))?,
-            Some(part) => {
-                let folder = self.folder.join(name).join(part);
-                fs::create_dir_all(&folder)?;
-                next_part(&folder, self.format)?
-            }
+            None => self.staged.file(Path::new(&format!("{name}.{}", self.format.extension())))?,
+            Some(part) => next_part(&mut self.staged, &Path::new(name).join(part), self.format)?,
         };
         open.writer = Some(writer(self.format, &open.table, BufWriter::new(file))?);
         Ok(())
@@ -134,16 +134,12 @@ fn part_of(system: &str, day: &str) -> String {
     format!("system={}/date={day}", folder_name(system))
 }
 
-fn create(path: &Path) -> io::Result<File> {
-    OpenOptions::new().write(true).create_new(true).open(path)
-}
-
 /// A day has several files if clocks or collectors take turns.
-fn next_part(folder: &Path, format: Format) -> io::Result<File> {
+fn next_part(staged: &mut NewFolder, folder: &Path, format: Format) -> io::Result<File> {
     let mut number = 0;
     loop {
         let path = folder.join(format!("part-{number}.{}", format.extension()));
-        match create(&path) {
+        match staged.file(&path) {
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => number += 1,
             result => return result,
         }

@@ -13,11 +13,14 @@ use nats_hindsight_changes::diff::{self, Diff, Moment, Range};
 use nats_hindsight_changes::timeline::{Happened, Kind, timeline};
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::{json, markdown};
+use nats_hindsight_settings::time::Time;
 use nats_hindsight_settings::{self as settings, value};
 
 use crate::error::{CliError, print_message};
+use crate::finding_id;
 use crate::output::{Format, event_line, print_plain};
 use crate::progress::Progress;
+use crate::range::{self, Bounds};
 use crate::sources::{self, SourceArgs};
 
 const TIMELINE: &str = "\
@@ -111,21 +114,22 @@ fn say_what_was_read(intake: &Intake, happened: usize) {
 
 /// What happened from some time before a finding opened until it closed.
 fn around(all: Vec<Happened>, id: &str, before: SignedDuration) -> Result<Vec<Happened>, CliError> {
-    let is_it = |one: &&Happened| match &one.what {
-        Kind::Opened { finding, .. } | Kind::Closed { finding, .. } => finding.starts_with(id),
-        _ => false,
-    };
-    let found: Vec<&Happened> = all.iter().filter(is_it).collect();
-    let [first, ..] = found[..] else {
-        let text = format!("there is no finding {id}; `hindsight analyze` lists the ids");
-        return Err(CliError::Usage(text));
-    };
+    let id = finding_id::resolve(id, all.iter().filter_map(finding_of))?;
+    let found: Vec<&Happened> = all.iter().filter(|one| finding_of(one) == Some(id)).collect();
+    let [first, ..] = found[..] else { return Ok(Vec::new()) };
     let (system, from) = (first.system.clone(), first.time.saturating_sub(before));
     let from = from.unwrap_or(Timestamp::MIN);
     let to = found.last().filter(|last| matches!(last.what, Kind::Closed { .. }));
     let to = to.map_or(Timestamp::MAX, |last| last.time);
     let is_near = |one: &Happened| one.system == system && one.time >= from && one.time <= to;
     Ok(all.into_iter().filter(is_near).collect())
+}
+
+fn finding_of(one: &Happened) -> Option<&str> {
+    match &one.what {
+        Kind::Opened { finding, .. } | Kind::Closed { finding, .. } => Some(finding),
+        _ => None,
+    }
 }
 
 fn plain_text(says: &Sentence) -> String {
@@ -143,28 +147,32 @@ fn line(one: &Happened, item: &str, prose: &dyn Fn(&Sentence) -> String) -> Stri
 }
 
 /// A path, and the moment or range after its last `@`, unless the file has that name.
-fn place(argument: &OsString) -> Result<(OsString, Range), CliError> {
+fn place(argument: &OsString) -> Result<(OsString, [Option<Time>; 2]), CliError> {
     let text = argument.to_string_lossy();
     match text.rsplit_once('@') {
         Some((path, time)) if !Path::new(argument).exists() => {
             let (from, until) = time.split_once("..").unwrap_or(("", time));
             let moment = |text: &str| match text {
                 "" => Ok(None),
-                text => value::time(text).map(Some),
+                text => text.parse().map(Some),
             };
-            let range = moment(from).and_then(|from| Ok(Range { from, until: moment(until)? }));
+            let range = moment(from).and_then(|from| Ok([from, moment(until)?]));
             let wrong = |why| CliError::Usage(format!("{}: {why}", plain::shown(&text)));
             Ok((path.into(), range.map_err(wrong)?))
         }
-        _ => Ok((argument.clone(), Range::default())),
+        _ => Ok((argument.clone(), [None, None])),
     }
 }
 
 pub(crate) fn show_diff(args: &DiffArgs) -> Result<ExitCode, CliError> {
     let options = settings::options(args.config.as_deref())?;
     let moments = |argument: &OsString| {
-        let (path, range) = place(argument)?;
+        let (path, [from, to]) = place(argument)?;
         let intake = sources::open_paths(&[path])?;
+        let bounds =
+            Bounds::argument(argument.to_string_lossy().into(), from.as_ref(), to.as_ref());
+        let range = bounds.select(&range::starts(&intake))?;
+        let range = Range { from: range.from, until: range.to };
         let progress = Progress::count("judging");
         let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
         Ok::<_, CliError>(diff::moments(&intake, &options, range, &show)?)
@@ -172,7 +180,7 @@ pub(crate) fn show_diff(args: &DiffArgs) -> Result<ExitCode, CliError> {
     let (before, after) = (moments(&args.before)?, moments(&args.after)?);
     if before.is_empty() || after.is_empty() {
         let which = if before.is_empty() { &args.before } else { &args.after };
-        print_message("error", &format!("{}: no epoch at that time", which.to_string_lossy()));
+        print_message("error", &format!("{}: no epoch could be read", which.to_string_lossy()));
         return Ok(ExitCode::from(3));
     }
     let all = differences(&before, &after);

@@ -1,20 +1,20 @@
 //! `hindsight cut`: a part of a recording as a recording of its own.
 
-use std::fs::File;
-use std::io::{BufWriter, Write as _};
 use std::ops::ControlFlow;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::Args;
-use jiff::Timestamp;
 use nats_hindsight_analyzer::engine::{Options, analyze};
 use nats_hindsight_analyzer::report::{Finding, Report};
+use nats_hindsight_files::NewFile;
 use nats_hindsight_model::intake::Intake;
-use nats_hindsight_settings::value;
+use nats_hindsight_settings::time::Time;
 
 use crate::error::{CliError, print_message};
+use crate::range::{self, Bounds};
 use crate::sources::{self, SourceArgs};
+use crate::{finding_id, interrupt, results};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -29,50 +29,53 @@ pub(crate) struct CutArgs {
     #[command(flatten)]
     sources: SourceArgs,
     /// Keep epochs from here on.
-    #[arg(long, value_name = "TIME", value_parser = value::time)]
-    from: Option<Timestamp>,
-    /// Keep epochs up to here.
-    #[arg(long, value_name = "TIME", value_parser = value::time)]
-    to: Option<Timestamp>,
+    #[arg(long, value_name = "TIME")]
+    from: Option<Time>,
+    /// Keep epochs up to here. A date includes its whole day.
+    #[arg(long, value_name = "TIME")]
+    to: Option<Time>,
     /// Keep as few epochs as still show this finding: its id, or the beginning of it.
     #[arg(long, value_name = "ID")]
     finding: Option<String>,
-    /// The new file.
+    /// The new file, which only you can read. An existing file is never replaced.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
 
 pub(crate) fn run(args: &CutArgs) -> Result<ExitCode, CliError> {
+    interrupt::discard_output_on_signal()?;
     let mut intake = sources::open(&args.sources)?;
     let all = intake.epochs.len();
+    if all == 0 {
+        print_message("error", sources::no_epoch(intake.inputs.len() + intake.problems.len()));
+        return Ok(ExitCode::from(3));
+    }
+    let bounds = Bounds::options(args.from.as_ref(), args.to.as_ref());
+    let range = bounds.select(&range::starts(&intake))?;
     if let Some(id) = &args.finding {
         shrink(&mut intake, id)?;
     }
-    intake.epochs.retain(|epoch| {
-        args.from.is_none_or(|from| epoch.start() >= from)
-            && args.to.is_none_or(|to| epoch.start() <= to)
-    });
+    intake.epochs.retain(|epoch| range.contains(epoch.start()));
     if intake.epochs.is_empty() {
-        print_message("error", "no epoch is left; `hindsight inspect` lists them with their times");
-        return Ok(ExitCode::from(3));
+        let text = "the epochs that show the finding lie outside the range of --from and --to";
+        return Err(CliError::Usage(text.to_owned()));
     }
     if intake.epochs.iter().any(nats_hindsight_model::intake::EpochIndex::is_archive) {
         let text =
             "archives of `nats audit gather` cannot be cut; each is one epoch, so copy the file";
         return Err(CliError::Usage(text.to_owned()));
     }
-    write(&intake, &args.out)
-        .map_err(|source| CliError::Write { what: args.out.display().to_string(), source })?;
+    write(&intake, &args.out).map_err(results::failed(&args.out))?;
     let left = intake.epochs.len();
     print_message("cut", &format!("{left} of {all} epochs are in {}", args.out.display()));
     Ok(ExitCode::SUCCESS)
 }
 
-fn write(intake: &Intake, path: &PathBuf) -> std::io::Result<()> {
+fn write(intake: &Intake, path: &Path) -> std::io::Result<()> {
     // A recording is not replaced by a part of itself.
-    let mut out = BufWriter::new(File::create_new(path)?);
+    let mut out = NewFile::create(path)?;
     intake.epochs.iter().try_for_each(|epoch| epoch.copy_to(&mut out))?;
-    out.flush()
+    out.commit()
 }
 
 fn judge(intake: &Intake, options: &Options) -> Result<Report, CliError> {
@@ -86,9 +89,8 @@ fn findings(report: &Report) -> impl Iterator<Item = &Finding> {
 /// Leaves out epochs as long as the finding is still found: first large parts, then smaller ones.
 fn shrink(intake: &mut Intake, id: &str) -> Result<(), CliError> {
     let report = judge(intake, &Options::default())?;
-    let wanted = findings(&report).find(|finding| finding.id.starts_with(id)).ok_or_else(|| {
-        CliError::Usage(format!("there is no finding {id}; `hindsight analyze` lists the ids"))
-    })?;
+    let id = finding_id::resolve(id, findings(&report).map(|finding| finding.id.as_str()))?;
+    let Some(wanted) = findings(&report).find(|finding| finding.id == id) else { return Ok(()) };
     let mut options = Options::default();
     options.checks.retain(|check| check.code == wanted.code);
     let shows = |intake: &Intake| -> Result<bool, CliError> {

@@ -13,6 +13,7 @@ use crate::error::{CliError, print_message};
 use crate::output::print_plain;
 use crate::progress::Progress;
 use crate::sources::{self, SourceArgs};
+use crate::{interrupt, results};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -30,7 +31,7 @@ Then ask with anything, such as DuckDB:
 pub(crate) struct ExportArgs {
     #[command(flatten)]
     sources: SourceArgs,
-    /// A new or empty folder for the files: one for each table.
+    /// A new or empty folder for the files: one for each table. Only you can read them.
     #[arg(long, value_name = "DIR", required = true)]
     out: Option<PathBuf>,
     /// Write only these tables. Separate several with commas or repeat the option.
@@ -89,10 +90,11 @@ pub(crate) fn run(args: &ExportArgs) -> Result<ExitCode, CliError> {
     };
     let judging = settings::options(args.config.as_deref())?;
     let options = nats_hindsight_export::Options { judging, name: args.name.clone() };
-    let failed = |source| CliError::Write { what: out.display().to_string(), source };
+    let failed = results::failed(out);
+    interrupt::discard_output_on_signal()?;
     let intake = sources::open(&args.sources)?;
     let described = tables.iter().map(|one| one.table.clone());
-    let files = Files::new(out, args.format.into(), args.partition, described).map_err(failed)?;
+    let files = Files::new(out, args.format.into(), args.partition, described).map_err(&failed)?;
     let progress = Progress::count("exporting");
     let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
     let summary = nats_hindsight_export::export(&intake, &tables, &options, files, &show);

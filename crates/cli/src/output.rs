@@ -66,6 +66,25 @@ pub(crate) fn print_plain(text: &str) -> Result<(), CliError> {
     write(io::stdout().lock(), text)
 }
 
-fn write(mut out: impl io::Write, text: &str) -> Result<(), CliError> {
-    out.write_all(text.as_bytes()).and_then(|()| out.flush()).map_err(CliError::stdout)
+/// Prints an event of a command that runs until it is stopped. Here a closed pipe is an error,
+/// which ends the command quietly.
+pub(crate) fn print_event(text: &str) -> Result<(), CliError> {
+    send(io::stdout().lock(), text).map_err(CliError::stdout)
+}
+
+/// The outcome of printing a result. A reader that closes the pipe has seen enough: the command goes
+/// on, because its exit code and its files still count.
+pub(crate) fn printed(result: io::Result<()>) -> Result<(), CliError> {
+    match result {
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
+        result => result.map_err(CliError::stdout),
+    }
+}
+
+fn write(out: impl io::Write, text: &str) -> Result<(), CliError> {
+    printed(send(out, text))
+}
+
+fn send(mut out: impl io::Write, text: &str) -> io::Result<()> {
+    out.write_all(text.as_bytes()).and_then(|()| out.flush())
 }

@@ -21,6 +21,12 @@ pub(crate) struct SourceArgs {
     limit: Vec<String>,
 }
 
+impl SourceArgs {
+    pub(crate) fn paths(&self) -> &[OsString] {
+        &self.paths
+    }
+}
+
 fn limits(args: &SourceArgs) -> Result<Limits, CliError> {
     let mut limits = Limits::default();
     for given in &args.limit {

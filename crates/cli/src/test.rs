@@ -2,20 +2,21 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
+use std::panic;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::{fs, panic};
 
 use clap::Args;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_cases::cases::{self, Case, KINDS, Wrong};
 use nats_hindsight_cases::recording;
 use nats_hindsight_cases::workers::on_all_cores;
+use nats_hindsight_files::Inputs;
 use nats_hindsight_render::junit::xml;
 
-use crate::compare;
 use crate::error::{CliError, print_message};
 use crate::output::{Format, print_plain};
+use crate::{compare, interrupt, results};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -82,19 +83,23 @@ pub(crate) fn run(args: &TestArgs, own_checks: Option<&Path>) -> Result<ExitCode
     if let Some(folder) = args.recordings.clone().or_else(above) {
         recording::look_in(folder);
     }
+    let mut inputs = Inputs::default();
+    inputs.add(cases.iter().map(|case| &case.path));
+    results::protect(inputs, args.junit.as_deref())?;
+    interrupt::discard_output_on_signal()?;
     let ran = run_all(&cases);
     let mut failed = 0;
     for (case, wrong) in ran.iter().filter(|(_, wrong)| !wrong.is_empty()) {
         let is_accepted = args.accept && wrong.iter().all(Wrong::can_be_accepted);
         print_plain(&shown(case, wrong, is_accepted))?;
         if is_accepted {
-            write(&case.path, &case.accepted(wrong))?;
+            results::replace([(&*case.path, case.accepted(wrong))])?;
         } else {
             failed += 1;
         }
     }
     if let Some(path) = &args.junit {
-        write(path, &junit(&ran))?;
+        results::replace([(&**path, junit(&ran))])?;
     }
     print_plain(&coverage(&cases))?;
     let (all, passed) = (cases.len(), cases.len() - failed);
@@ -112,11 +117,6 @@ fn run_all(cases: &[Case]) -> Vec<Ran<'_>> {
     });
     panic::set_hook(hook);
     cases.iter().zip(wrong).collect()
-}
-
-fn write(path: &Path, text: &str) -> Result<(), CliError> {
-    let failed = |source| CliError::Write { what: path.display().to_string(), source };
-    fs::write(path, text).map_err(failed)
 }
 
 fn shown(case: &Case, wrong: &[Wrong], is_accepted: bool) -> String {

@@ -43,7 +43,10 @@ fn the_minutes_before_a_finding_can_be_seen_alone() {
     let near = near.as_array().unwrap();
     assert!(near.len() < all.as_array().unwrap().len() && near.contains(lost));
     let (code, text) = run("timeline", "stream-faults", &["--around", "none"]);
-    assert!(code == Some(2) && text.contains("there is no finding none"), "{text}");
+    assert!(
+        code == Some(2) && text.contains("no finding has an id that starts with `none`"),
+        "{text}"
+    );
 }
 
 /// A server that does not answer may still be there, so nothing of it counts as gone.
@@ -81,7 +84,7 @@ fn two_moments_differ_in_versions_and_findings() {
     assert_eq!(code, Some(0), "{text}");
     insta::assert_snapshot!("diff-rolling-upgrade", text);
     let (code, text) = run("diff", "rolling-upgrade@2020-01-01", &["rolling-upgrade"]);
-    assert!(code == Some(3) && text.contains("no epoch at that time"), "{text}");
+    assert!(code == Some(2) && text.contains("selects no epoch"), "{text}");
     let (code, text) = run("diff", "rolling-upgrade@noon", &["rolling-upgrade"]);
     assert_eq!(code, Some(2), "{text}");
 }
@@ -103,7 +106,7 @@ fn two_ranges_differ_in_all_that_was_found_in_them() {
     let rates = range[0]["rates"].as_array().unwrap();
     assert!(!rates.is_empty() && rates.iter().all(|rate| rate["before"].is_number()), "{rates:?}");
     let (code, text) = run("diff", "staging-joined@2030-01-01..", &["staging-joined"]);
-    assert!(code == Some(3) && text.contains("no epoch at that time"), "{text}");
+    assert!(code == Some(2) && text.contains("selects no epoch"), "{text}");
 }
 
 /// The page has the sentences of the timeline, as marks and as a list.

@@ -11,21 +11,24 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Args, ValueEnum};
-use jiff::Timestamp;
 use nats_hindsight_analyzer::engine::{self, Options};
 use nats_hindsight_analyzer::report::{Report, Severity};
 use nats_hindsight_changes::timeline;
+use nats_hindsight_files::Inputs;
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::html::Changed;
 use nats_hindsight_render::{
     csv, github, html, json, jsonl, junit, markdown, prometheus, sarif, text,
 };
-use nats_hindsight_settings::{self as settings, value};
+use nats_hindsight_settings as settings;
+use nats_hindsight_settings::time::Time;
 
 use crate::error::{CliError, print_message};
-use crate::output::{Color, print};
+use crate::output::{Color, print, printed};
 use crate::progress::Progress;
+use crate::range::{self, Bounds};
 use crate::sources::{self, SourceArgs};
+use crate::{interrupt, results};
 use outcome::Outcome;
 
 const EXAMPLES: &str = "\
@@ -34,6 +37,7 @@ Examples:
   hindsight analyze recordings --open
   hindsight analyze recordings --finding 035f
   hindsight analyze recordings --from 2026-11-21T02:00:00Z --check SERVICE_002
+  hindsight analyze recordings --from 12:20 --to 12:22:29
   ssh host cat /var/lib/hindsight/*.zst | hindsight analyze -
   hindsight analyze recordings --fail-on critical --report json=report.json
   hindsight analyze recordings --set SERVER_002.recent=30min --config hindsight.toml
@@ -41,7 +45,7 @@ Examples:
 Exit codes:
   0  nothing at or above --fail-on
   1  something at or above --fail-on
-  2  invalid options, or a result could not be written
+  2  invalid options, a time range without an epoch, or a result could not be written
   3  no epoch can be read, or no check had enough data
   4  --require-coverage, and an epoch is incomplete or a check cannot judge the last one";
 
@@ -53,14 +57,14 @@ pub(crate) struct AnalyzeArgs {
     sources: SourceArgs,
 
     /// Report only what overlaps the time from here on. All epochs are judged anyway.
-    #[arg(long, value_name = "TIME", value_parser = value::time)]
-    from: Option<Timestamp>,
-    /// Report only what overlaps the time up to here.
-    #[arg(long, value_name = "TIME", value_parser = value::time)]
-    to: Option<Timestamp>,
+    #[arg(long, value_name = "TIME")]
+    from: Option<Time>,
+    /// Report only what overlaps the time up to here. A date includes its whole day.
+    #[arg(long, value_name = "TIME")]
+    to: Option<Time>,
     /// Report only what overlaps the last epoch at or before this time.
-    #[arg(long, value_name = "TIME", value_parser = value::time, conflicts_with_all = ["from", "to"])]
-    at: Option<Timestamp>,
+    #[arg(long, value_name = "TIME", conflicts_with_all = ["from", "to"])]
+    at: Option<Time>,
 
     /// Run only these checks, by code or slug. Separate several with commas or repeat the option.
     #[arg(long, value_name = "CODE|SLUG", value_delimiter = ',')]
@@ -176,24 +180,33 @@ fn report_target(text: &str) -> Result<(Format, PathBuf), String> {
 
 /// Judges the recordings, writes the report, and returns the exit code.
 pub(crate) fn run(args: &AnalyzeArgs, color: Color) -> Result<ExitCode, CliError> {
-    let options = options(args)?;
+    let mut inputs = Inputs::default();
+    let mut options = options(args, &mut inputs)?;
+    if !args.report.is_empty() {
+        interrupt::discard_output_on_signal()?;
+    }
     let intake = sources::open(&args.sources)?;
+    inputs.add(args.sources.paths());
+    inputs.add(results::recorded_in(&intake));
+    results::protect(inputs, args.report.iter().map(|(_, path)| path.as_path()))?;
+    select_range(args, &intake, &mut options)?;
     let mut report = judge(&intake, &options)?;
     if let Some(name) = &args.system {
         view::only_system(&mut report, name)?;
     }
     let changes = changes(args, &intake, &options)?;
-    for (format, path) in &args.report {
-        std::fs::write(path, render(&report, *format, false, &changes))
-            .map_err(|source| CliError::Write { what: path.display().to_string(), source })?;
-    }
+    let view = view::text(&report, args)?;
+    let files = args.report.iter();
+    results::replace(
+        files.map(|(format, path)| (&**path, render(&report, *format, false, &changes))),
+    )?;
     if args.open {
         browser::open(&html::render_with(&report, &changes))?;
     }
-    match (args.format, view::text(&report, args)?) {
+    match (args.format, view) {
         (Format::Text, Some(view)) => print(color, |style| view.render(&report, style))?,
         (Format::Json, _) => {
-            json::write(&report, &mut io::stdout().lock()).map_err(CliError::stdout)?;
+            printed(json::write(&report, &mut io::stdout().lock()))?;
         }
         (format, _) => print(color, |style| render(&report, format, style, &changes))?,
     }
@@ -213,27 +226,39 @@ pub(crate) fn run(args: &AnalyzeArgs, color: Color) -> Result<ExitCode, CliError
     Ok(ExitCode::from(outcome.code()))
 }
 
-/// Checks all arguments before any input is opened, so that mistakes show at once.
-fn options(args: &AnalyzeArgs) -> Result<Options, CliError> {
-    if let (Some(from), Some(to)) = (args.from, args.to)
-        && from > to
-    {
-        return Err(CliError::Usage(format!("--from {from} is after --to {to}; swap the two")));
-    }
+/// Checks the settings before any recording is opened, so that mistakes show at once.
+fn options(args: &AnalyzeArgs, inputs: &mut Inputs) -> Result<Options, CliError> {
     let mut settings = settings::load(args.config.as_deref(), &args.set)?;
     let checks = select::checks(&args.check, &args.skip, &mut settings)?;
     if let Some(path) = &args.baseline {
-        settings.exceptions.baseline = baseline::known(path, &checks, &settings)?;
+        settings.exceptions.baseline = baseline::known(path, &checks, &settings, inputs)?;
     }
-    Ok(Options {
-        checks,
-        settings,
-        from: args.from,
-        to: args.to,
-        at: args.at,
-        threads: args.threads.map(usize::from),
-        keep_verdicts: false,
-    })
+    Ok(Options { checks, settings, threads: args.threads.map(usize::from), ..Options::default() })
+}
+
+/// Sets the part of the recording that the report shows.
+fn select_range(
+    args: &AnalyzeArgs,
+    intake: &Intake,
+    options: &mut Options,
+) -> Result<(), CliError> {
+    if args.from.is_none() && args.to.is_none() && args.at.is_none() {
+        return Ok(());
+    }
+    let mut epochs = range::starts(intake);
+    if let Some(name) = &args.system {
+        let (_, systems) = engine::systems(intake, options.threads)?;
+        if let Some(system) = systems.iter().find(|system| system.label == *name) {
+            epochs = system.epochs.iter().map(|(at, _)| epochs[*at]).collect();
+        }
+    }
+    if let Some(at) = &args.at {
+        options.at = Bounds::argument(format!("--at {at}"), None, Some(at)).select(&epochs)?.to;
+    } else {
+        let range = Bounds::options(args.from.as_ref(), args.to.as_ref()).select(&epochs)?;
+        (options.from, options.to) = (range.from, range.to);
+    }
+    Ok(())
 }
 
 fn judge(intake: &Intake, options: &Options) -> Result<Report, CliError> {

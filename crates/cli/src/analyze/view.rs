@@ -7,6 +7,7 @@ use nats_hindsight_render::text;
 
 use super::AnalyzeArgs;
 use crate::error::CliError;
+use crate::finding_id;
 
 /// Columns where there is no terminal.
 const COLUMNS: usize = 80;
@@ -32,22 +33,8 @@ pub(super) fn text(report: &Report, args: &AnalyzeArgs) -> Result<Option<View>, 
     let Some(start) = &args.finding else {
         return Ok((!args.full).then_some(View::Overview));
     };
-    match report.findings_with(start).as_slice() {
-        [only] => Ok(Some(View::Finding(only.id.clone()))),
-        [] => Err(CliError::Usage(format!(
-            "no finding has an id that starts with `{start}`; run the command without --finding to \
-             see the ids"
-        ))),
-        several => {
-            let ids: Vec<&str> =
-                several.iter().take(5).map(|finding| finding.id.as_str()).collect();
-            Err(CliError::Usage(format!(
-                "{} findings have an id that starts with `{start}`; give more of it, such as {}",
-                several.len(),
-                ids.join(" or ")
-            )))
-        }
-    }
+    let ids = report.findings_with(start).into_iter().map(|finding| finding.id.as_str());
+    Ok(Some(View::Finding(finding_id::resolve(start, ids)?.to_owned())))
 }
 
 /// Leaves only one system in the report.

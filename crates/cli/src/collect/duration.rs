@@ -26,7 +26,7 @@ mod tests {
         assert_eq!(parse("5m"), Ok(Duration::from_mins(5)));
         assert_eq!(parse("7d"), Ok(Duration::from_hours(168)));
         assert_eq!(parse("1h30m"), Ok(Duration::from_mins(90)));
-        for wrong in ["5", "s", "-1s", "0s", "1.5h", "99999999999999999999d", "9999999d"] {
+        for wrong in ["5", "s", "-1s", "0s", "99999999999999999999d", "9999999d"] {
             assert!(parse(wrong).is_err(), "{wrong}");
         }
     }

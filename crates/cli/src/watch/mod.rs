@@ -22,7 +22,7 @@ use serde::Serialize;
 use self::metrics::Metrics;
 use crate::collect::{self, CollectArgs};
 use crate::error::{CliError, print_message};
-use crate::output::{event_line, print_plain};
+use crate::output::{event_line, print_event};
 use crate::sources;
 
 const EXAMPLES: &str = "\
@@ -161,7 +161,7 @@ impl Teller {
             for finding in findings.iter().filter(|one| one.worst_severity >= self.least) {
                 let time = &news.epoch.time;
                 let event = Told { event, system: &self.system, time, finding };
-                print_plain(&match self.format {
+                print_event(&match self.format {
                     Format::Text => line(&event),
                     Format::Jsonl => json::line(&event),
                 })?;

@@ -243,16 +243,3 @@ fn colour_is_printed_only_on_request() {
     assert!(!colour("never").contains('\u{1b}'));
     assert!(!colour("auto").contains('\u{1b}'));
 }
-
-#[test]
-fn a_closed_pipe_is_no_failure() {
-    let mixed = folder(&[epoch(0, MIXED)]);
-    // The reader closes the pipe before anything is written, because a run is quick.
-    let (reader, writer) = std::io::pipe().unwrap();
-    drop(reader);
-    let mut command = command(&[&"analyze", &mixed.path()]);
-    let child = command.stdout(writer).stderr(Stdio::piped()).spawn().unwrap();
-    let output = child.wait_with_output().unwrap();
-    assert_eq!(output.status.code(), Some(0));
-    assert_eq!(String::from_utf8_lossy(&output.stderr), "");
-}

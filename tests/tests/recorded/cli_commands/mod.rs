@@ -4,5 +4,8 @@ mod analyze;
 mod hostile;
 mod inspect;
 mod others;
+mod pipes;
 mod settings;
 mod support;
+mod times;
+mod writing;

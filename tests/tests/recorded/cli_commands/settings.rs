@@ -78,3 +78,21 @@ fn an_error_names_its_line() {
     );
     assert!(ran.stderr.contains("2 | recnt = \"30min\"\n  | ^^^^^\n"), "{ran:?}");
 }
+
+#[test]
+fn a_condition_beyond_a_limit_is_refused_with_the_limit() {
+    let checks = folder(&[]);
+    for (condition, limit) in [
+        (format!("{}messages > 1{}", "(".repeat(17), ")".repeat(17)), "16 brackets"),
+        (format!("{}1 > messages", "1+".repeat(120)), "at most 96 levels"),
+        (format!("{}true", "true?true:".repeat(98)), "at most 96 levels"),
+    ] {
+        let check = format!(
+            "code = 'ACME_001'\nslug = 'deep'\ntitle = 'deep'\nseverity = 'info'\ntable = 'streams'\n\
+             says = 'is deep'\nsteps = ['look']\nwhy = '-'\nharmless = '-'\nfinding = '{condition}'\n"
+        );
+        std::fs::write(checks.path().join("deep.toml"), check).unwrap();
+        let ran = hindsight(&[&"checks", &"--own-checks", &checks.path()]);
+        assert!(ran.code == 2 && ran.stderr.contains(limit), "{}", ran.stderr);
+    }
+}

@@ -21,6 +21,8 @@ use crate::registry;
 const LONGEST: usize = 1000;
 /// Most brackets in brackets.
 const DEEPEST: usize = 16;
+/// Most levels of an expression. The parser has this limit, and we only name it.
+const LEVELS: usize = 96;
 /// Bytes of the stack on which conditions are read. The parser takes up to 150 KB for a level.
 const STACK: usize = 256 << 20;
 
@@ -106,6 +108,9 @@ fn read(text: &str, table: TableKind) -> Result<Condition, At> {
         let (line, column) = first.pos;
         let number = |number: isize| usize::try_from(number).unwrap_or(1).saturating_sub(1);
         let before = text.split_inclusive('\n').take(number(line)).map(str::len).sum::<usize>();
+        if first.msg.contains("Recursion limit") {
+            return (None, format!("at most {LEVELS} levels of operators and brackets"));
+        }
         // The parser lists all that it knows.
         let why = first.msg.split(" expecting ").next().unwrap_or(&first.msg);
         (Some(before + number(column)), why.to_owned())

@@ -41,11 +41,11 @@ pub(crate) struct Args {
     words: Vec<String>,
     /// Read the question from this file. `;` separates several.
     #[arg(long, value_name = "FILE")]
-    file: Option<PathBuf>,
+    pub(crate) file: Option<PathBuf>,
     /// How answers are written.
     #[arg(long, value_enum, default_value_t)]
     pub(crate) format: Format,
-    /// Write answers to this file.
+    /// Write answers to this file, which only you can read.
     #[arg(long, value_name = "FILE")]
     pub(crate) out: Option<PathBuf>,
     /// Let the cluster of this scheduler answer. Its executors read the recordings themselves.

@@ -7,6 +7,7 @@
 //! | module | does |
 //! |---|---|
 //! | [`systems`] | finds the systems below paths and addresses |
+//! | `address` | takes addresses apart, and keeps their secrets out of messages |
 //! | [`stores`] | opens object stores, and copies recordings from them |
 //! | [`table`] | shows our tables to DataFusion |
 //! | `filters` | finds out what of them a question wants |
@@ -16,6 +17,7 @@
 //! | [`session`], [`ask`], `show`, [`prompt`] | run questions and show answers |
 //! | [`cluster`] | does the same on several machines, with Ballista |
 
+mod address;
 pub mod ask;
 pub mod cluster;
 pub mod coverage;

@@ -1,9 +1,9 @@
 //! `hindsight-query`: SQL over recordings of NATS systems.
 
 mod args;
+mod out;
 
-use std::fs::File;
-use std::io::{self, BufWriter, IsTerminal as _, Read as _, Write};
+use std::io::{self, IsTerminal as _, Read as _, Write as _};
 use std::process::ExitCode;
 
 use args::{Args, Role};
@@ -13,11 +13,13 @@ use datafusion::prelude::SessionContext;
 use mimalloc::MiMalloc;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_export::list;
+use nats_hindsight_files::Inputs;
 use nats_hindsight_query::ask::{Answered, Format, ask, statements};
 use nats_hindsight_query::cluster::roles;
 use nats_hindsight_query::prompt::{Prompt, Typed, WELCOME};
 use nats_hindsight_query::session;
-use nats_hindsight_settings::{ConfigFile, SettingsError, own};
+use nats_hindsight_settings::{ConfigFile, SettingsError, files_read, own};
+use out::Out;
 
 /// An epoch consists of tens of thousands of short texts that one thread allocates and another
 /// frees.
@@ -67,6 +69,7 @@ fn say(text: &str) {
 fn message(error: &DataFusionError) -> String {
     let text = error.strip_backtrace();
     let plain = [
+        "IO error: ",
         "Execution error: ",
         "SQL error: ",
         "Error during planning: ",
@@ -117,13 +120,17 @@ async fn run(args: &Args) -> Result<u8> {
 
 /// Answers all questions in a text, and says below each what it rests on.
 async fn answer_all(args: &Args, session: &SessionContext, text: &str) -> Result<u8> {
-    let mut out: Box<dyn Write + Send> = match &args.out {
-        Some(path) => Box::new(BufWriter::new(File::create(path)?)),
+    let mut out = match &args.out {
+        Some(path) => {
+            let mut inputs = Inputs::default();
+            inputs.add(files_read().iter().chain(&args.file));
+            Out::file(path, &inputs)?
+        }
         None if args.format == Format::Parquet && io::stdout().is_terminal() => {
             let text = "Parquet is nothing to look at; name a file with --out".to_owned();
             return Err(DataFusionError::Configuration(text));
         }
-        None => Box::new(BufWriter::new(io::stdout())),
+        None => Out::pipe(args.require_coverage),
     };
     let mut code = 0;
     for statement in statements(text)? {
@@ -136,6 +143,7 @@ async fn answer_all(args: &Args, session: &SessionContext, text: &str) -> Result
             code = NOT_COVERED;
         }
     }
+    out.finish()?;
     Ok(code)
 }
 

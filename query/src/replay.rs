@@ -31,6 +31,7 @@ use nats_hindsight_snapshot::format::Limits;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc::Sender;
 
+use crate::address::{scrubbed, shown};
 use crate::coverage::{Counters, Coverage, REPLAY};
 use crate::stores::fetch;
 use crate::systems::{Filed, is_remote};
@@ -120,7 +121,9 @@ impl Replay {
             let into = folder.path().join(number.to_string());
             match fetch(place, stores, &into).await {
                 Ok(()) => sources.push(Source::Path(into)),
-                Err(error) => failed = Some(format!("{place} cannot be fetched: {error}")),
+                Err(error) => {
+                    failed = Some(scrubbed(&format!("{place} cannot be fetched: {error}"), place));
+                }
             }
         }
         if let Some(text) = failed {
@@ -181,7 +184,10 @@ impl Replay {
             "system" => system.name.as_ref().map_or(Value::Null, Value::text),
             "kind" => Value::text("system_unreadable"),
             "text" => Value::text(text),
-            "place" => Value::text(system.places.join(", ")),
+            "place" => {
+                let places: Vec<String> = system.places.iter().map(|place| shown(place)).collect();
+                Value::text(places.join(", "))
+            }
             _ => Value::Null,
         };
         let row: Row = self.table.table.columns.iter().map(value).collect();

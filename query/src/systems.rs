@@ -5,11 +5,12 @@ use std::path::{Path, PathBuf};
 
 use datafusion::error::{DataFusionError, Result};
 use datafusion::execution::object_store::ObjectStoreRegistry;
-use object_store::ObjectStoreExt as _;
+use object_store::{ObjectStoreExt as _, ObjectStoreScheme};
 use percent_encoding::percent_decode_str;
 use serde::{Deserialize, Serialize};
 
-use crate::stores::{Remote, remote};
+use crate::address::{Address, scrubbed};
+use crate::stores::get;
 
 /// The beginning of the name of a folder that holds one system.
 const SYSTEM: &str = "system=";
@@ -38,7 +39,10 @@ pub async fn list(places: &[String], stores: &dyn ObjectStoreRegistry) -> Result
     let mut others = Vec::new();
     for place in places {
         let below = if is_remote(place) {
-            remote_folders(place, stores).await?
+            let hidden = |error: DataFusionError| {
+                DataFusionError::Execution(scrubbed(&error.strip_backtrace(), place))
+            };
+            remote_folders(place, stores).await.map_err(hidden)?
         } else {
             local_folders(Path::new(place))?
         };
@@ -82,18 +86,35 @@ async fn remote_folders(
     place: &str,
     stores: &dyn ObjectStoreRegistry,
 ) -> Result<Vec<(String, String)>> {
-    let Remote { store, root, path } = remote(place, stores)?;
-    let listed = store.list_with_delimiter(Some(&path)).await?;
+    let address = Address::parse(place)?;
+    // A URL is signed for one method, so `HEAD` cannot tell whether it works.
+    let one_file = async || {
+        let found = get(&address, stores).await.map(|_| Vec::new());
+        found.map_err(|error| DataFusionError::Execution(format!("cannot fetch {place}: {error}")))
+    };
+    if address.is_signed() {
+        return one_file().await;
+    }
+    let store = stores.get_store(&address.url)?;
+    let listed = match store.list_with_delimiter(Some(&address.path)).await {
+        Err(_) if address.may_be_web_file() => return one_file().await,
+        Err(error) if address.scheme == Some(ObjectStoreScheme::Http) => {
+            return Err(DataFusionError::Execution(format!(
+                "{place} cannot be listed; on a web server without WebDAV, name each file ({error})"
+            )));
+        }
+        listed => listed?,
+    };
     if listed.common_prefixes.is_empty()
         && listed.objects.is_empty()
-        && store.head(&path).await.is_err()
+        && store.head(&address.path).await.is_err()
     {
         let text = format!("found nothing at {place}; check the bucket and the path");
         return Err(DataFusionError::Execution(text));
     }
     let folder = |path: object_store::path::Path| {
         let name = path.filename().unwrap_or_default().to_owned();
-        (name, format!("{root}/{path}"))
+        (name, address.beside(&path))
     };
     Ok(listed.common_prefixes.into_iter().map(folder).collect())
 }

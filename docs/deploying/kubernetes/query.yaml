@@ -1,5 +1,5 @@
 # Answers questions about many systems on several machines: a scheduler, and executors that read the
-# recordings from an object store.
+# recordings from an object store. ../Containerfile.query builds the image.
 #
 #   kubectl create secret generic hindsight-store --from-literal=AWS_REGION=… \
 #     --from-literal=AWS_ACCESS_KEY_ID=… --from-literal=AWS_SECRET_ACCESS_KEY=…

@@ -64,3 +64,17 @@ fn pods_run_without_root_on_a_read_only_system() {
         assert!(container["resources"]["limits"]["memory"].as_str().is_some(), "{name}");
     }
 }
+
+#[test]
+fn a_containerfile_builds_the_image_of_the_manifest() {
+    let path = workspace_root().join("docs/deploying/Containerfile.query");
+    let recipe = std::fs::read_to_string(path).unwrap();
+    let program = std::path::Path::new(env!("CARGO_BIN_EXE_hindsight-query")).file_name();
+    let program = program.unwrap().to_str().unwrap();
+    assert!(recipe.contains(&format!("--bin {program}\n")), "{recipe}");
+    assert!(recipe.contains(&format!("ENTRYPOINT [\"/usr/local/bin/{program}\"]")), "{recipe}");
+    for (name, container) in containers() {
+        assert!(container["image"].as_str().unwrap().contains(&format!("/{program}:")), "{name}");
+        assert!(container["command"].is_badvalue(), "{name} relies on the entry point");
+    }
+}

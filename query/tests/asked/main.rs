@@ -3,9 +3,11 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
+mod addresses;
 mod cluster;
 mod deploying;
 mod formats;
+mod out;
 mod questions;
 mod store;
 

@@ -78,7 +78,7 @@ pub(crate) fn table(of: Recorded) -> Table {
     }));
     let own = columns(kind).iter().map(|column| Column {
         role: column.role,
-        ..Column::new(&column.name.to_lowercase(), type_of(column), column.doc.trim())
+        ..Column::new(&column.name.to_lowercase(), type_of(column), &column.description())
     });
     table.columns.extend(own);
     table
@@ -115,9 +115,11 @@ const fn type_of(column: &Declared) -> Kind {
     }
 }
 
-/// The value of a column. A value of another type than the column has is as good as none.
-fn value(column: &Declared, cell: &Cell) -> Value {
+/// The value of a column. A value of another type than the column has is as good as none. `version`
+/// is that of the server that reported it.
+fn value(column: &Declared, cell: &Cell, version: Option<&str>) -> Value {
     match (column.of, cell) {
+        (_, Cell::Absent) if !column.is_reported_by(version) => Value::Null,
         (Type::Presence, cell) => Value::Flag(*cell == Cell::Block),
         (_, Cell::Absent) if column.absent == Absent::Zero => zero(column.of),
         (Type::Flag, Cell::Flag(flag)) => Value::Flag(*flag),
@@ -239,7 +241,10 @@ impl<'a> Reader<'a> {
                         told.row.of_table().and_then(|row| self.view.account_of(told.server, &row));
                     Value::Text(account.unwrap_or_default())
                 }
-                Place::Key(column) | Place::Own(column) => value(column, told.row.cell(column)),
+                Place::Key(column) | Place::Own(column) => {
+                    let version = known.and_then(|server| server.version.as_deref());
+                    value(column, told.row.cell(column), version)
+                }
             };
             places.iter().map(own).collect()
         });

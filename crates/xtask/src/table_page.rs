@@ -31,6 +31,9 @@ pub(crate) fn index() -> String {
     format!(
         "<!-- Made by `cargo xtask docs`. -->\n\n# Tables\n\nWhat checks on rows can read. A column is declared \
          in `crates/model/src/rows/tables`, and read only if a\nselected check names it.\n\n\
+         A column that is newer than nats-server 2.10.0 names its first releases, one for each release line: \
+         *from 2.10.28 and\n2.11.2 on* leaves out 2.11.0 and 2.11.1. In exports and queries it is null for \
+         older servers, and for servers\nwhose version is not in the recording.\n\n\
          | table | endpoint | a row is |\n|---|---|---|\n{rows}"
     )
 }
@@ -48,11 +51,13 @@ fn row(column: &'static Declared, checks: &[&'static Check]) -> String {
         (Absent::Zero, Shape::Single) => "0, `false` or empty",
         (Absent::Zero, _) => "empty",
     };
+    let is_late = column.absent == Absent::Zero && column.since().is_some();
+    let before = if is_late { "; null on older servers" } else { "" };
     format!(
-        "| `{}` | `{}` | {}{role} | {missing} | {} |\n",
+        "| `{}` | `{}` | {}{role} | {missing}{before} | {} |\n",
         column.name.to_lowercase(),
         column.path,
-        column.doc.trim(),
+        column.description(),
         readers.join(", "),
     )
 }

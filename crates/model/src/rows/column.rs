@@ -6,6 +6,7 @@ use std::marker::PhantomData;
 use nats_hindsight_snapshot::Endpoint;
 
 use super::cell::{Absent, Type, Value};
+use super::since::Since;
 
 /// Declares the tables, each after the one that its rows stand in. Rows are a whole reply of an
 /// endpoint, the entries of a list (`list "streams" in Accounts`), or the fields of an object, each under
@@ -194,6 +195,25 @@ pub struct Declared {
     pub role: Role,
     /// What it is.
     pub doc: &'static str,
+    pub(super) since: Option<Since>,
+}
+
+impl Declared {
+    /// The first releases that report it; `None` if all of them do since 2.10.0.
+    pub const fn since(&self) -> Option<Since> {
+        self.since
+    }
+
+    /// What it is, and which releases report it.
+    pub fn description(&self) -> String {
+        let since = self.since.map(|since| format!(" From {since} on."));
+        self.doc.trim().to_owned() + &since.unwrap_or_default()
+    }
+
+    /// Whether a server of this version is known to report it. Otherwise a missing field does not mean zero.
+    pub fn is_reported_by(&self, version: Option<&str>) -> bool {
+        self.since.is_none_or(|since| version.is_some_and(|version| since.includes(version)))
+    }
 }
 
 /// A column whose values have a type.
@@ -229,11 +249,13 @@ impl<T, V> fmt::Debug for Column<T, V> {
 }
 
 /// Declares the columns of a table: two lines each. `or Zero` where servers omit a zero, `is Counter`
-/// or `is Setting` where it is no gauge.
+/// or `is Setting` where it is no gauge. A field that is newer than 2.10.0 names its first releases:
+/// `, introduced [(2, 11, 0)]` if the feature came with them, `, reported […]` if only the field did.
 macro_rules! columns {
     ($table:ident: $(
         $(#[doc = $doc:literal])+
-        $name:ident: $value:ty = $path:literal $(or $absent:ident)? $(is $role:ident)?;
+        $name:ident: $value:ty = $path:literal $(or $absent:ident)? $(is $role:ident)?
+            $(, $since:ident $releases:expr)?;
     )+) => {
         $(
             $(#[doc = $doc])+
@@ -247,6 +269,7 @@ macro_rules! columns {
                     absent: columns!(@absent $($absent)?),
                     role: columns!(@role $($role)?),
                     doc: concat!($($doc),+),
+                    since: columns!(@since $($since $releases)?),
                 };
                 $crate::rows::Column::new(&DECLARED)
             };
@@ -258,6 +281,8 @@ macro_rules! columns {
     };
     (@absent) => { $crate::rows::Absent::Unknown };
     (@absent $absent:ident) => { $crate::rows::Absent::$absent };
+    (@since) => { None };
+    (@since $since:ident $releases:expr) => { Some($crate::rows::Since::$since(&$releases)) };
     (@role) => { $crate::rows::Role::Gauge };
     (@role $role:ident) => { $crate::rows::Role::$role };
 }

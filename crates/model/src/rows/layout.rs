@@ -146,6 +146,12 @@ impl Layout {
         self.tables[table as usize].width > ABOVE + 1
     }
 
+    /// Whether the storage or memory that accounts use is wanted.
+    pub(super) fn reads_usage_of_accounts(&self) -> bool {
+        use tables::stream::account::{MEMORY, STORAGE};
+        self.slot(STORAGE.declared()).or(self.slot(MEMORY.declared())).is_some()
+    }
+
     /// The slot of a column; `None` if it is not read.
     #[inline]
     pub(super) fn slot(&self, column: &Declared) -> Option<usize> {

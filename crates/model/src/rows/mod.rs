@@ -16,6 +16,7 @@ mod labels;
 mod layout;
 mod read;
 mod row;
+mod since;
 pub mod tables;
 #[cfg(test)]
 mod tests;
@@ -35,6 +36,7 @@ pub use layout::Layout;
 pub(crate) use read::{Quota, ReadReply};
 pub(crate) use row::ReplyRows;
 pub use row::{AnyTable, KeptRow, Missing, Row, Scope, entry, field};
+pub use since::Since;
 
 /// Reads the wanted rows of a reply. There are none if nothing is wanted of its endpoint, or if the
 /// server refused.

@@ -217,8 +217,11 @@ impl<'a> Reader<'_, 'a> {
         self.slots.resize(end, 0);
         self.slots[start + ABOVE] = above;
         self.value(json, &rows.node, row)?;
-        // An account is wanted only for its streams.
-        if rows.table == TableKind::Accounts && self.slots.len() == end {
+        // An account is wanted only for its streams, unless its usage is read.
+        if rows.table == TableKind::Accounts
+            && self.slots.len() == end
+            && !self.layout.reads_usage_of_accounts()
+        {
             self.slots.truncate(start);
             return Some(());
         }

@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::{
     AccountDetail, Consumer, Health, JetStream, Leaf, Server, Stream,
 };
 use nats_hindsight_model::rows::{Declared, TableKind};
+use smol_str::SmolStr;
 
 use super::{Rule, rule, value};
 use crate::check::{Check, Scan};
@@ -53,7 +54,13 @@ impl<T: Entity> RowCheck for Declares<T> {
             return Ok(Outcome::NotApplicable);
         };
         let (row, now) = (seen.row()?, at.context.time);
-        let value = |column: &'static Declared| value::of(column, row.cell(column));
+        let version = seen.version();
+        let is_unreported = |column: &'static Declared| {
+            value::is_unreported(column, row.cell(column), version.map(SmolStr::as_str))
+        };
+        let value = |column: &'static Declared| {
+            value::of(column, row.cell(column)).filter(|_| !is_unreported(column))
+        };
         let applies = only.as_ref().map_or(Some(true), |only| only.holds(now, value));
         if applies == Some(false) {
             return Ok(Outcome::NotApplicable);
@@ -64,7 +71,10 @@ impl<T: Entity> RowCheck for Declares<T> {
                 let bad = Bad::new(check.severity, claim.clone(), check.title);
                 bad.columns(columns.to_vec()).into()
             }
-            _ => Err(Reason::FieldUnseen.into()),
+            _ if !columns.iter().copied().any(is_unreported) => Err(Reason::FieldUnseen.into()),
+            // As with the built-in checks, no other recording of this server could fill the gap.
+            _ if version.is_some() => Ok(Outcome::NotApplicable),
+            _ => Err(Reason::VersionUnseen.into()),
         }
     }
 }

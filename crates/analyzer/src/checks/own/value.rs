@@ -36,6 +36,15 @@ pub(super) fn of(column: &'static Declared, cell: &Cell) -> Option<Value> {
     }
 }
 
+/// Whether a field is missing because the server may be too old to report it, although it would otherwise mean
+/// zero. A feature that a server lacks altogether is certainly not in use, so there the zero is true.
+pub(super) fn is_unreported(column: &Declared, cell: &Cell, version: Option<&str>) -> bool {
+    *cell == Cell::Absent
+        && column.absent == Absent::Zero
+        && column.since().is_some_and(|since| !since.is_feature())
+        && !column.is_reported_by(version)
+}
+
 fn map(all: impl Iterator<Item = (String, Value)>) -> Value {
     let all = all.map(|(name, value)| (name.into(), value));
     Value::Map(Map { map: Arc::new(all.collect()) })

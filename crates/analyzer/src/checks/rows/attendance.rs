@@ -156,6 +156,11 @@ impl Attendance {
         self.clusters.get(server).or_else(only)
     }
 
+    /// The version of a server that answered.
+    pub(super) fn version(&self, server: &str) -> Option<&SmolStr> {
+        self.answered.get(server)?.version.as_ref()
+    }
+
     /// Whether a server runs this release or a later one.
     pub(in crate::checks) fn has_reached(&self, server: &str, release: (u64, u64, u64)) -> bool {
         let version = self.answered.get(server).and_then(|process| process.version.as_ref());

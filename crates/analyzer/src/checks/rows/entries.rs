@@ -239,6 +239,11 @@ impl<'a, T: Entity> Seen<'a, T> {
         self.entry().row.as_ref().map_err(Hidden::clone)
     }
 
+    /// The version of the server whose row speaks for the subject.
+    pub(in crate::checks) fn version(&self) -> Option<&'a SmolStr> {
+        self.attendance().version(&self.best().ok()?.0.server)
+    }
+
     /// The value in a column.
     pub(in crate::checks) fn get<V: Value>(&self, column: Column<T, V>) -> Result<V, Hidden> {
         Ok(self.row()?.get(column)?)

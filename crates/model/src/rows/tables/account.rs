@@ -46,8 +46,8 @@ pub mod detail {
         SYSTEM_ACCOUNT: SmolStr = "system_account" or Zero is Setting;
         /// Id; the name outside of operator mode.
         ID: SmolStr = "account_detail.account_name";
-        /// Name. From 2.11 on, and before that in operator mode.
-        NAME: SmolStr = "account_detail.name_tag" or Zero;
+        /// Name. In operator mode, all releases report it.
+        NAME: SmolStr = "account_detail.name_tag" or Zero, reported [(2, 11, 0)];
         /// When the server loaded it.
         UPDATED: Timestamp = "account_detail.update_time";
         /// Whether its JWT has expired.
@@ -70,6 +70,26 @@ pub mod detail {
         MAX_LEAFS: i64 = "account_detail.decoded_jwt.nats.limits.leaf" or Zero is Setting;
         /// Most subscriptions of one connection; -1 for no limit, 0 for none at all.
         MAX_SUBSCRIPTIONS: i64 = "account_detail.decoded_jwt.nats.limits.subs" or Zero is Setting;
+        /// Most bytes on disk for tier R1, counting one replica of each stream; -1 for no limit.
+        R1_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R1.disk_storage" is Setting;
+        /// Most bytes in memory for tier R1, counting one replica of each stream; -1 for no limit.
+        R1_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R1.mem_storage" is Setting;
+        /// Most bytes on disk for tier R2, counting one replica of each stream; -1 for no limit.
+        R2_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R2.disk_storage" is Setting;
+        /// Most bytes in memory for tier R2, counting one replica of each stream; -1 for no limit.
+        R2_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R2.mem_storage" is Setting;
+        /// Most bytes on disk for tier R3, counting one replica of each stream; -1 for no limit.
+        R3_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R3.disk_storage" is Setting;
+        /// Most bytes in memory for tier R3, counting one replica of each stream; -1 for no limit.
+        R3_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R3.mem_storage" is Setting;
+        /// Most bytes on disk for tier R4, counting one replica of each stream; -1 for no limit.
+        R4_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R4.disk_storage" is Setting;
+        /// Most bytes in memory for tier R4, counting one replica of each stream; -1 for no limit.
+        R4_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R4.mem_storage" is Setting;
+        /// Most bytes on disk for tier R5, counting one replica of each stream; -1 for no limit.
+        R5_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.disk_storage" is Setting;
+        /// Most bytes in memory for tier R5, counting one replica of each stream; -1 for no limit.
+        R5_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.mem_storage" is Setting;
     }
 }
 

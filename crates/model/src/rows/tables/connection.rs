@@ -69,8 +69,8 @@ pub mod open {
         RTT: Duration = "rtt" or Zero;
         /// Bytes that wait to be sent to it.
         PENDING: u64 = "pending_bytes";
-        /// How often somebody who sent to it was held back. From 2.12 on.
-        STALLS: u64 = "stalls" or Zero is Counter;
+        /// How often somebody who sent to it was held back.
+        STALLS: u64 = "stalls" or Zero is Counter, reported [(2, 12, 0)];
         /// How many subscriptions it has.
         SUBSCRIPTIONS: u64 = "subscriptions";
         /// The subjects that it takes, if they were asked for.
@@ -113,5 +113,9 @@ pub mod closed {
         LANG: SmolStr = "lang" or Zero;
         /// Account, if it was asked for and the login succeeded.
         ACCOUNT: SmolStr = "account" or Zero;
+        /// How it spoke: `nats`, `websocket` or `mqtt`.
+        PROTOCOL: SmolStr = "type" or Zero;
+        /// User, if it was asked for. The collector hides those that a configuration names.
+        USER: SmolStr = "authorized_user" or Zero;
     }
 }

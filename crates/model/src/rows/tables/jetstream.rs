@@ -31,16 +31,18 @@ columns! { JetStream:
     META_LEADER: SmolStr = "meta_cluster.leader";
     /// How many members the meta group has, whether they answer or not.
     META_SIZE: u64 = "meta_cluster.cluster_size";
-    /// How many members must agree. From 2.15 on.
-    META_QUORUM: u64 = "meta_cluster.quorum_needed";
+    /// How many members must agree.
+    META_QUORUM: u64 = "meta_cluster.quorum_needed", reported [(2, 15, 0)];
     /// Requests to the API that wait at this server; those to the leader change streams and consumers.
-    META_PENDING: u64 = "meta_cluster.pending";
-    /// Those of them that change something. From 2.14 on.
-    META_PENDING_CHANGES: u64 = "meta_cluster.pending_requests";
-    /// Whether it tells how long it takes to write down all streams and consumers. From 2.11 on.
-    META_SNAPSHOT: () = "meta_cluster.snapshot";
-    /// Nanoseconds that it took the last time. From 2.11 on.
-    META_SNAPSHOT_TOOK: u64 = "meta_cluster.snapshot.last_duration" or Zero;
-    /// When that was; the year 1 for never. From 2.11 on.
-    META_SNAPSHOT_AT: Timestamp = "meta_cluster.snapshot.last_time";
+    META_PENDING: u64 = "meta_cluster.pending", reported [(2, 10, 21)];
+    /// Those of them that change something.
+    META_PENDING_CHANGES: u64 = "meta_cluster.pending_requests", reported [(2, 14, 0)];
+    /// Whether it tells how long it takes to write down all streams and consumers.
+    META_SNAPSHOT: () = "meta_cluster.snapshot", reported [(2, 11, 11), (2, 12, 2)];
+    /// Nanoseconds that it took the last time.
+    META_SNAPSHOT_TOOK: u64 = "meta_cluster.snapshot.last_duration" or Zero,
+        reported [(2, 11, 11), (2, 12, 2)];
+    /// When that was; the year 1 for never.
+    META_SNAPSHOT_AT: Timestamp = "meta_cluster.snapshot.last_time",
+        reported [(2, 11, 11), (2, 12, 2)];
 }

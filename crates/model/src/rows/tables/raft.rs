@@ -40,8 +40,8 @@ pub mod group {
         QUORUM: u64 = "quorum_needed";
         /// The last entry of its log on this server; 0 until there was a first leader.
         LAST_ENTRY: u64 = "pindex";
-        /// Since when this server leads it; only the leader tells it. From 2.11 on.
-        LEADER_SINCE: Timestamp = "leader_since";
+        /// Since when this server leads it; only the leader tells it.
+        LEADER_SINCE: Timestamp = "leader_since", reported [(2, 11, 9)];
     }
 }
 

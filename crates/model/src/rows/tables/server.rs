@@ -27,7 +27,7 @@ columns! { Server:
     /// Memory of the process in bytes.
     MEMORY: u64 = "mem";
     /// Memory below which the Go runtime tries to stay; 0 if none is set.
-    MEMORY_LIMIT: u64 = "gomemlimit" or Zero is Setting;
+    MEMORY_LIMIT: u64 = "gomemlimit" or Zero is Setting, reported [(2, 10, 28), (2, 11, 2)];
     /// Client connections.
     CONNECTIONS: u64 = "connections";
     /// Most client connections. -1 means none at all since 2.12.5 and 2.14.0, and no limit before.
@@ -48,24 +48,27 @@ columns! { Server:
     SLOW_GATEWAYS: u64 = "slow_consumer_stats.gateways" or Zero is Counter;
     /// Those that were leaf connections.
     SLOW_LEAFS: u64 = "slow_consumer_stats.leafs" or Zero is Counter;
-    /// Connections that were closed because the other end did not answer pings. From 2.12 on.
-    STALE_CONNECTIONS: u64 = "stale_connections" is Counter;
+    /// Connections that were closed because the other end did not answer pings.
+    STALE_CONNECTIONS: u64 = "stale_connections" is Counter, reported [(2, 12, 0)];
     /// Those that were clients.
-    STALE_CLIENTS: u64 = "stale_connection_stats.clients" or Zero is Counter;
+    STALE_CLIENTS: u64 = "stale_connection_stats.clients" or Zero is Counter, reported [(2, 12, 0)];
     /// Those that were routes.
-    STALE_ROUTES: u64 = "stale_connection_stats.routes" or Zero is Counter;
+    STALE_ROUTES: u64 = "stale_connection_stats.routes" or Zero is Counter, reported [(2, 12, 0)];
     /// Those that were connections to other clusters.
-    STALE_GATEWAYS: u64 = "stale_connection_stats.gateways" or Zero is Counter;
+    STALE_GATEWAYS: u64 = "stale_connection_stats.gateways" or Zero is Counter,
+        reported [(2, 12, 0)];
     /// Those that were leaf connections.
-    STALE_LEAFS: u64 = "stale_connection_stats.leafs" or Zero is Counter;
-    /// How often a producer was held back because a client read too slowly. From 2.12 on.
-    STALLED_CLIENTS: u64 = "stalled_clients" is Counter;
-    /// How often an operation on files had to wait, because too many ran at once. From 2.14 on.
-    DISK_WAITS: u64 = "disk_io_wait_stats.waits" is Counter;
+    STALE_LEAFS: u64 = "stale_connection_stats.leafs" or Zero is Counter, reported [(2, 12, 0)];
+    /// How often a producer was held back because a client read too slowly.
+    STALLED_CLIENTS: u64 = "stalled_clients" is Counter, reported [(2, 12, 0)];
+    /// How often an operation on files had to wait, because too many ran at once.
+    DISK_WAITS: u64 = "disk_io_wait_stats.waits" is Counter, reported [(2, 12, 14), (2, 14, 4)];
     /// Nanoseconds that they waited together.
-    DISK_WAIT_TIME: u64 = "disk_io_wait_stats.wait_time" or Zero is Counter;
+    DISK_WAIT_TIME: u64 = "disk_io_wait_stats.wait_time" or Zero is Counter,
+        reported [(2, 12, 14), (2, 14, 4)];
     /// Nanoseconds that the longest of them waited.
-    DISK_LONGEST_WAIT: u64 = "disk_io_wait_stats.max_wait_time" or Zero;
+    DISK_LONGEST_WAIT: u64 = "disk_io_wait_stats.max_wait_time" or Zero,
+        reported [(2, 12, 14), (2, 14, 4)];
     /// Whether clients have to log in.
     AUTH_REQUIRED: bool = "auth_required" or Zero is Setting;
     /// Whether clients need a certificate.
@@ -78,8 +81,8 @@ columns! { Server:
     WEBSOCKET_NO_AUTH_USER: SmolStr = "websocket.no_auth_user" or Zero is Setting;
     /// When the configuration was loaded.
     CONFIG_LOADED: Timestamp = "config_load_time";
-    /// Digest of the configuration. From 2.11 on.
-    CONFIG_DIGEST: SmolStr = "config_digest";
+    /// Digest of the configuration.
+    CONFIG_DIGEST: SmolStr = "config_digest", reported [(2, 11, 0)];
     /// Name of the server; its id if it has none.
     NAME: SmolStr = "server_name" is Setting;
     /// Name of the cluster.
@@ -115,23 +118,23 @@ columns! { Server:
     /// Name of the server that leads the meta group.
     JS_META_LEADER: SmolStr = "jetstream.meta.leader";
     /// Requests to the API of JetStream that wait.
-    JS_META_PENDING: u64 = "jetstream.meta.pending";
+    JS_META_PENDING: u64 = "jetstream.meta.pending", reported [(2, 10, 21)];
     /// Raft groups with a member here, the meta group included.
     HA_ASSETS: u64 = "jetstream.stats.ha_assets";
     /// Most Raft groups; 0 for no limit.
-    MAX_HA_ASSETS: u64 = "jetstream.limits.max_ha_assets" or Zero is Setting;
+    MAX_HA_ASSETS: u64 = "jetstream.limits.max_ha_assets" or Zero is Setting, reported [(2, 11, 0)];
     /// When the certificate for clients ends.
-    CERT_CLIENTS: Timestamp = "tls_cert_not_after";
+    CERT_CLIENTS: Timestamp = "tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
     /// When the certificate for routes ends.
-    CERT_CLUSTER: Timestamp = "cluster.tls_cert_not_after";
+    CERT_CLUSTER: Timestamp = "cluster.tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
     /// When the certificate for gateways ends.
-    CERT_GATEWAY: Timestamp = "gateway.tls_cert_not_after";
+    CERT_GATEWAY: Timestamp = "gateway.tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
     /// When the certificate for leaf nodes ends.
-    CERT_LEAF: Timestamp = "leaf.tls_cert_not_after";
+    CERT_LEAF: Timestamp = "leaf.tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
     /// When the certificate for MQTT clients ends.
-    CERT_MQTT: Timestamp = "mqtt.tls_cert_not_after";
+    CERT_MQTT: Timestamp = "mqtt.tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
     /// When the certificate for websocket clients ends.
-    CERT_WEBSOCKET: Timestamp = "websocket.tls_cert_not_after";
+    CERT_WEBSOCKET: Timestamp = "websocket.tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
     /// Whether clients have to use TLS.
     TLS_REQUIRED: bool = "tls_required" or Zero is Setting;
     /// Whether routes use TLS.

@@ -29,8 +29,14 @@ pub mod account {
         /// Name.
         NAME: SmolStr = "name";
         /// Most bytes that its streams may take on disk, over all replicas; 18446744073709551615 for no
-        /// limit.
+        /// limit. 0 if it may not use file storage, or if its limits are tiered (see `account-details`).
         MAX_STORAGE: u64 = "reserved_storage";
+        /// The same for memory.
+        MAX_MEMORY: u64 = "reserved_memory";
+        /// Bytes that its streams take on disk, over all servers and replicas.
+        STORAGE: u64 = "storage";
+        /// Bytes that its streams take in memory, over all servers and replicas.
+        MEMORY: u64 = "memory";
     }
 }
 
@@ -58,13 +64,13 @@ columns! { Stream:
     /// Cluster of its servers.
     CLUSTER: SmolStr = "cluster.name";
     /// Raft group, as its members name it. A member that has not joined yet has none.
-    GROUP: SmolStr = "cluster.raft_group";
+    GROUP: SmolStr = "cluster.raft_group", reported [(2, 10, 4)];
     /// Raft group, also of a stream with one replica.
     RAFT_GROUP: SmolStr = "stream_raft_group";
     /// Name of the server that leads.
     LEADER: SmolStr = "cluster.leader";
-    /// Since when it leads. Only the leader reports it. From 2.11 on.
-    LEADER_SINCE: Timestamp = "cluster.leader_since";
+    /// Since when it leads. Only the leader reports it.
+    LEADER_SINCE: Timestamp = "cluster.leader_since", reported [(2, 11, 9)];
     /// Messages.
     MESSAGES: u64 = "state.messages";
     /// Their bytes.
@@ -141,8 +147,8 @@ columns! { Stream:
     DENY_PURGE: bool = "config.deny_purge" or Zero is Setting;
     /// Whether a message may replace all before it.
     ALLOW_ROLLUP: bool = "config.allow_rollup_hdrs" or Zero is Setting;
-    /// Whether a message may say how long it is kept. From 2.11 on.
-    ALLOW_MSG_TTL: bool = "config.allow_msg_ttl" or Zero is Setting;
+    /// Whether a message may say how long it is kept.
+    ALLOW_MSG_TTL: bool = "config.allow_msg_ttl" or Zero is Setting, introduced [(2, 11, 0)];
     /// Text for people.
     DESCRIPTION: SmolStr = "config.description" or Zero is Setting;
     /// The subject to which stored messages are published again.
@@ -153,22 +159,26 @@ columns! { Stream:
     CONSUMER_INACTIVE: u64 = "config.consumer_limits.inactive_threshold" or Zero is Setting;
     /// Most unacknowledged messages of a consumer; 0 for no limit.
     CONSUMER_ACK_PENDING: u64 = "config.consumer_limits.max_ack_pending" or Zero is Setting;
-    /// Nanoseconds that a marker of a deleted message is kept. From 2.11 on.
-    MARKER_TTL: u64 = "config.subject_delete_marker_ttl" or Zero is Setting;
+    /// Nanoseconds that a marker of a deleted message is kept.
+    MARKER_TTL: u64 = "config.subject_delete_marker_ttl" or Zero is Setting,
+        introduced [(2, 11, 0)];
     /// Whether messages are refused at the limit of their subject.
     DISCARD_PER_SUBJECT: bool = "config.discard_new_per_subject" or Zero is Setting;
-    /// Whether messages are counters. From 2.12 on.
-    ALLOW_COUNTER: bool = "config.allow_msg_counter" or Zero is Setting;
-    /// Whether several messages can be stored at once. From 2.12 on.
-    ALLOW_ATOMIC: bool = "config.allow_atomic" or Zero is Setting;
+    /// Whether messages are counters.
+    ALLOW_COUNTER: bool = "config.allow_msg_counter" or Zero is Setting, introduced [(2, 12, 0)];
+    /// Whether several messages can be stored at once.
+    ALLOW_ATOMIC: bool = "config.allow_atomic" or Zero is Setting, introduced [(2, 12, 0)];
     /// Whether messages can be sent in batches.
-    ALLOW_BATCHED: bool = "config.allow_batched" or Zero is Setting;
+    ALLOW_BATCHED: bool = "config.allow_batched" or Zero is Setting, introduced [(2, 14, 0)];
     /// Whether messages are written to disk at once.
-    PERSIST_MODE: SmolStr = "config.persist_mode" or Zero is Setting;
-    /// Whether messages can be stored later. From 2.12 on.
-    ALLOW_SCHEDULES: bool = "config.allow_msg_schedules" or Zero is Setting;
+    PERSIST_MODE: SmolStr = "config.persist_mode" or Zero is Setting, introduced [(2, 12, 0)];
+    /// Whether messages can be stored later.
+    ALLOW_SCHEDULES: bool = "config.allow_msg_schedules" or Zero is Setting,
+        introduced [(2, 12, 0)];
     /// Texts that its owner attached.
     METADATA: Labels = "config.metadata" or Zero is Setting;
+    /// Whether it is being scaled or moved to other servers.
+    MIGRATING: () = "cluster.desired", reported [(2, 15, 0)];
 }
 
 /// Columns of [`Consumer`].
@@ -183,11 +193,11 @@ pub mod consumer {
         /// The server's clock.
         NOW: Timestamp = "ts";
         /// Raft group, as its members name it. One replica has none, nor has a member that has not joined yet.
-        GROUP: SmolStr = "cluster.raft_group";
+        GROUP: SmolStr = "cluster.raft_group", reported [(2, 10, 4)];
         /// Name of the server that leads.
         LEADER: SmolStr = "cluster.leader";
-        /// Since when it leads. Only the leader reports it. From 2.11 on.
-        LEADER_SINCE: Timestamp = "cluster.leader_since";
+        /// Since when it leads. Only the leader reports it.
+        LEADER_SINCE: Timestamp = "cluster.leader_since", reported [(2, 11, 9)];
         /// How many replicas it should have; 0 for as many as its stream.
         REPLICAS: u64 = "config.num_replicas" or Zero is Setting;
         /// The subject that it takes; empty for all.
@@ -214,16 +224,16 @@ pub mod consumer {
         WAITING: u64 = "num_waiting" or Zero;
         /// Whether a client is subscribed to it.
         PUSH_BOUND: bool = "push_bound" or Zero;
-        /// Whether its owner paused it. From 2.11 on.
-        PAUSED: bool = "paused" or Zero;
+        /// Whether its owner paused it.
+        PAUSED: bool = "paused" or Zero, introduced [(2, 11, 0)];
         /// Most messages that may wait for their acknowledgement; 0 and -1 for no limit.
         MAX_ACK_PENDING: i64 = "config.max_ack_pending" or Zero is Setting;
         /// Most bits per second; 0 for no limit.
         RATE_LIMIT: u64 = "config.rate_limit_bps" or Zero is Setting;
         /// How fast it delivers old messages: `instant`, or `original` for as they came.
         REPLAY: SmolStr = "config.replay_policy" is Setting;
-        /// Which clients come first: `overflow`, `pinned_client` or `prioritized`. From 2.11 on.
-        PRIORITY: SmolStr = "config.priority_policy" or Zero is Setting;
+        /// Which clients come first: `overflow`, `pinned_client` or `prioritized`.
+        PRIORITY: SmolStr = "config.priority_policy" or Zero is Setting, introduced [(2, 11, 0)];
         /// Texts that its owner attached.
         METADATA: Labels = "config.metadata" or Zero is Setting;
     }
@@ -234,9 +244,9 @@ pub mod priority {
     use super::{PriorityGroup, SmolStr, columns};
 
     columns! { PriorityGroup:
-        /// Name. From 2.11 on.
-        NAME: SmolStr = "group";
-        /// The client that gets all messages as long as it answers. From 2.11 on.
-        PINNED: SmolStr = "pinned_client_id" or Zero;
+        /// Name.
+        NAME: SmolStr = "group", introduced [(2, 11, 0)];
+        /// The client that gets all messages as long as it answers.
+        PINNED: SmolStr = "pinned_client_id" or Zero, introduced [(2, 11, 0)];
     }
 }

@@ -7,6 +7,7 @@
 use std::ops::Range;
 
 use nats_hindsight_snapshot::hex;
+use nats_hindsight_snapshot::wire::{ANONYMOUS_USER, is_anonymous_user};
 use sha2::{Digest, Sha512_256};
 
 /// Replaces a credential.
@@ -28,7 +29,9 @@ impl UserKey {
     fn hide(&self, user: &[u8]) -> Vec<u8> {
         // This hash cannot be continued, so it may simply begin with the key.
         let digest = Sha512_256::new().chain_update(&self.0).chain_update([0]).chain_update(user);
-        format!("[REDACTED {}]", hex(&digest.finalize()[..DIGEST])).into_bytes()
+        // `SERVER_007` needs to know that this client had no credentials.
+        let start = if is_anonymous_user(user) { ANONYMOUS_USER } else { "[REDACTED " };
+        format!("{start}{}]", hex(&digest.finalize()[..DIGEST])).into_bytes()
     }
 }
 

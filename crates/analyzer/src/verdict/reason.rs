@@ -67,9 +67,12 @@ pub enum Reason {
     JwtUnreadable,
     /// A server stopped looking at its health at an earlier error.
     EarlierError,
-    /// An older collector hid the users of connections, and nothing tells them apart.
+    /// The recording does not show as which users clients connect, or nothing tells them apart.
     UserHidden,
 }
+
+const SEE_USERS: &str = "record another epoch with this release of hindsight; for SERVER_007, first \
+                         try to connect without credentials";
 
 impl Reason {
     /// All of them.
@@ -213,7 +216,7 @@ impl Reason {
             Self::EarlierError => {
                 "the server stopped looking at its health when it found something else to be wrong"
             }
-            Self::UserHidden => "an older collector hid which user each connection has",
+            Self::UserHidden => "the recording does not show as which users clients connect",
         }
     }
 
@@ -239,7 +242,7 @@ impl Reason {
             Self::FirstEpoch | Self::Electing | Self::Contradiction | Self::NotMeasured => {
                 "record another epoch"
             }
-            Self::UserHidden => "record another epoch with this release of hindsight",
+            Self::UserHidden => SEE_USERS,
             Self::HistoryShort => "record for longer",
             Self::NotAsked => {
                 "record with --profile standard or full, and a connection to the system account \

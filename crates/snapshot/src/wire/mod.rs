@@ -11,6 +11,7 @@
 
 mod account_statz;
 mod accountz;
+mod anonymous;
 mod connz;
 mod connz_ways;
 mod events;
@@ -35,6 +36,7 @@ pub use accountz::{
     AccountClaims, AccountDetail, AccountGrants, AccountLimits, AccountzDetail, Export, Import,
     JwtIssue, TierLimits,
 };
+pub use anonymous::{ANONYMOUS_USER, is_anonymous_user, may_be_anonymous_user};
 pub use connz::{Connection, Connz, Subscriptions};
 pub use connz_ways::SoundConnz;
 pub use events::{ClientEvent, EventClient};

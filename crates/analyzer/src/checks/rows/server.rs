@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::Census;
-use nats_hindsight_model::epoch::ToldReply;
+use nats_hindsight_model::epoch::{AccountzRecord, ToldReply};
 use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::{
     ClosedPage, ConnectionPage, Gateways, Health, JetStream, Server,
@@ -66,6 +66,10 @@ pub(in crate::checks) struct Process {
     pub(in crate::checks) closed: Vec<ToldRow>,
     /// Its links to other clusters.
     pub(in crate::checks) gateways: Option<ToldRow>,
+    /// The accounts that it knows.
+    pub(in crate::checks) accounts: Option<Arc<AccountzRecord>>,
+    /// Whether any server listed its accounts.
+    pub(in crate::checks) accounts_asked: bool,
     /// What it tells of JetStream.
     jetstream: Option<ToldRow>,
 }
@@ -190,6 +194,8 @@ fn of_servers<T: Entity<Context = Process>>(view: &View<'_>) -> Vec<Entry<T>> {
         .sightings()
         .filter_map(|sighting| Some((&sighting.server.id, sighting.server.domain.as_ref()?)))
         .into_map();
+    let accounts: BTreeMap<&SmolStr, &Arc<AccountzRecord>> =
+        view.accountz().iter().map(|list| (&list.server, list)).into_map();
     let answered = census.members().map(|(id, process)| Entry {
         subject: Arc::new(seat_of(id, process)),
         row: last(rows.remove(id.as_str()))
@@ -204,6 +210,8 @@ fn of_servers<T: Entity<Context = Process>>(view: &View<'_>) -> Vec<Entry<T>> {
             open: open.remove(id.as_str()).unwrap_or_default(),
             closed: closed.remove(id.as_str()).unwrap_or_default(),
             gateways: last(gateways.remove(id.as_str())),
+            accounts: accounts.get(id).copied().cloned(),
+            accounts_asked: !accounts.is_empty(),
             jetstream: last(jetstream.remove(id.as_str())),
         },
     });

@@ -21,7 +21,7 @@ use crate::check::{Check, Follow, Scan};
 use crate::checks::subjects;
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, FindingDraft, Judging, Phrase, Reason, Verb, with_rows};
+use crate::verdict::{Claim, FindingDraft, Judging, Reason, Verb, with_rows};
 use crate::words;
 
 pub(super) static CHECK: Check = Check {
@@ -109,7 +109,7 @@ impl Follow for ConnectionStopped {
 /// hung or was lost.
 fn explained(claim: Claim, server: &Subject, found: &[Found<'_>]) -> Claim {
     let Some(first) = found.first() else { return claim };
-    if first.reason.ends_with(" Error") {
+    if matches!(first.reason, "Read Error" | "Write Error") {
         return claim.explained_by("HINT_001", server.clone());
     }
     if first.reason == "Maximum Connections Exceeded" {
@@ -193,10 +193,8 @@ fn draft(found: &[Found<'_>], is_cut: bool) -> Option<FindingDraft> {
     let first = found.first()?;
     let names: Vec<&str> = first.groups.iter().map(|(group, _)| group.program.name()).collect();
     let names: Vec<&str> = names.into_iter().collect::<BTreeSet<_>>().into_iter().collect();
-    let [before, after] = first.ending.step;
-    let what = if first.ending.is_refusal { "refused clients" } else { "lost connections" };
     let number = format!("{}{}", if is_cut { "at least " } else { "" }, first.number);
-    let claim = Claim::new(Verb::HAVE, what, Phrase::from(before).names(&names).text(after))
+    let claim = Claim::new(Verb::HAVE, first.ending.what(), first.ending.step(&names))
         .detail(format!("{number} times {}", first.reason));
     let each = found.iter().map(|one| format!("{} times {}", one.number, one.reason));
     let each: Vec<String> = each.collect();

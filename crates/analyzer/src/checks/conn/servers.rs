@@ -7,7 +7,7 @@ use nats_hindsight_model::View;
 use nats_hindsight_model::connection_lists::{ConnectionList, Extent, connection_lists};
 use nats_hindsight_model::epoch::ToldReply;
 use nats_hindsight_model::order::{IntoMap as _, Order as _};
-use nats_hindsight_model::rows::tables::connection::open;
+use nats_hindsight_model::rows::tables::connection::{closed, open};
 use nats_hindsight_model::rows::tables::{
     ClosedConnection, ClosedPage, Connection, ConnectionPage,
 };
@@ -16,6 +16,7 @@ use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
 use super::programs::{Connections, Told};
+use super::reasons::ending;
 use crate::checks::subjects::{seat_of, silent_servers, unheard};
 use crate::report::Subject;
 use crate::verdict::Reason;
@@ -108,10 +109,26 @@ pub(in crate::checks) fn closed_connections<T>(
         };
         let page = pages.iter().find(whole);
         let told = |page: &ToldReply<'_, ClosedPage>| {
-            take(&page.row, clients(std::slice::from_ref(page), name))
+            let mut ended = clients(std::slice::from_ref(page), name);
+            ended.extend(refused_leafs(page, name));
+            take(&page.row, ended)
         };
         Some(page.map_or(Err(Reason::ConnectionsSelected), told))
     })
+}
+
+/// The leaf connections that the server refused. Those that it lost are `HINT_013`.
+fn refused_leafs<'a>(
+    page: &ToldReply<'a, ClosedPage>,
+    server: &'a str,
+) -> impl Iterator<Item = Told<'a, ClosedConnection>> + use<'a> {
+    let is_refused = |row: &Row<'_, ClosedConnection>| {
+        let ending = row.text(closed::REASON).and_then(|reason| ending(reason));
+        row.text(closed::KIND).is_some_and(|kind| kind == "Leafnode")
+            && ending.is_some_and(|ending| ending.is_of_leafs)
+    };
+    let (server_id, bare) = (page.server, page.bare);
+    page.row.below().filter(is_refused).map(move |row| Told { row, server, server_id, bare })
 }
 
 /// The clients on some pages. The collector is none.

@@ -38,6 +38,16 @@ struct StreamRecoveryFailure;
 const BROKEN: [&str; 4] =
     ["could not be recovered", "write error", "node skew", "assignment error"];
 
+/// What the server says of an asset that does not run there: it, its Raft node or its assignment is missing, or
+/// nothing applies its log. That is normal while a server starts, and does not catch up by itself afterwards.
+const NOT_RUNNING: [&str; 5] = [
+    "not found",
+    "node missing",
+    "stream missing",
+    "assignment or group missing",
+    "monitor goroutine not running",
+];
+
 impl RowCheck for StreamRecoveryFailure {
     type Table = Health;
     /// The first epoch in which something was behind.
@@ -49,8 +59,8 @@ impl RowCheck for StreamRecoveryFailure {
         let young = at.settings.millis(&YOUNG);
         let is_young = server.context().age_ms.is_some_and(|age| age < young);
         let is_broken = |fault: &Fault| {
-            let lost = !is_young && fault.text.contains("not found");
-            lost || BROKEN.iter().any(|part| fault.text.contains(part))
+            let says = |part: &&str| fault.text.contains(part);
+            BROKEN.iter().any(says) || (!is_young && NOT_RUNNING.iter().any(says))
         };
         let (broken, behind): (Vec<Fault>, Vec<Fault>) = faults.into_iter().partition(is_broken);
         if behind.is_empty() {

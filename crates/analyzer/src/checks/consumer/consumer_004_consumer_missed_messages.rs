@@ -56,6 +56,12 @@ impl RowCheck for ConsumerMissedMessages {
         stream::MAX_AGE.declared(),
         stream::MAX_MSGS_PER_SUBJECT.declared(),
         stream::FIRST_TS.declared(),
+        stream::LAST_TS.declared(),
+        stream::CREATED.declared(),
+        stream::RETENTION.declared(),
+        stream::MIRROR_FILTER.declared(),
+        stream::MIRROR_TRANSFORMS.declared(),
+        stream::ALLOW_MSG_TTL.declared(),
         jetstream::NOW.declared(),
     ];
 
@@ -72,11 +78,14 @@ impl RowCheck for ConsumerMissedMessages {
         if stream.get(stream::MAX_MSGS_PER_SUBJECT)? > 0 || !is_in_use(&row, at)? {
             return Ok(Outcome::NotApplicable);
         }
-        if !drops_by_itself(&stream, at.settings.count(&NEAR))? {
+        // A purge moves consumers to the new first message. Expiry leaves them where they were.
+        let has_expired = passed_over > 0 && may_have_expired(&stream)?;
+        if !has_expired && !drops_by_itself(&stream, at.settings.count(&NEAR))? {
             return Ok(Outcome::Ok);
         }
-        let is_filtered =
-            !row.get(consumer::FILTER)?.is_empty() || !row.get(consumer::FILTERS)?.is_empty();
+        let is_filtered = !row.get(consumer::FILTER)?.is_empty()
+            || !row.get(consumer::FILTERS)?.is_empty()
+            || (passed_over > 0 && skips_sequences(&stream)?);
         let missed = if is_filtered {
             // It stands still as long as nothing matches, so its place proves nothing.
             let Some(before) = before else { return Err(Reason::FirstEpoch.into()) };
@@ -125,7 +134,32 @@ struct Progress {
     pending: u64,
 }
 
-/// Whether the stream deletes its oldest messages because of a limit. If not, somebody purged it.
+/// Whether the stream mirrors only some subjects. It keeps the sequences of its origin, so most of them never
+/// had a message here.
+fn skips_sequences(stream: &Row<'_, Stream>) -> Result<bool, Hidden> {
+    let has_transforms = stream.get(stream::MIRROR_TRANSFORMS).is_ok();
+    Ok(has_transforms || !stream.get(stream::MIRROR_FILTER)?.is_empty())
+}
+
+/// Whether the messages before the first one can have expired. After a burst they all expire at once, and the
+/// stream is then empty or begins with a young message, far from every limit.
+fn may_have_expired(stream: &Row<'_, Stream>) -> Result<bool, Hidden> {
+    let max_age_ms = i64::try_from(stream.get(stream::MAX_AGE)? / 1_000_000).unwrap_or(i64::MAX);
+    // With another retention, acknowledgements move the first message, too, and the replies about the stream and
+    // the consumer are of different moments.
+    let keeps_read = stream.get(stream::RETENTION)? == "limits";
+    if keeps_read && stream.get(stream::ALLOW_MSG_TTL)? {
+        return Ok(true);
+    }
+    let is_empty = stream.get(stream::MESSAGES)? == 0;
+    if max_age_ms == 0 || !(is_empty || keeps_read) {
+        return Ok(false);
+    }
+    let stored = stream.get(if is_empty { stream::LAST_TS } else { stream::CREATED })?;
+    Ok(millis_between(stored, stream.above::<JetStream>().get(jetstream::NOW)?) >= max_age_ms)
+}
+
+/// Whether the stream is deleting its oldest messages because of a limit.
 fn drops_by_itself(stream: &Row<'_, Stream>, near: u64) -> Result<bool, Hidden> {
     let is_near = |used: u64, most: u64| {
         most > 0 && u128::from(used) * 100 >= u128::from(most) * u128::from(near)

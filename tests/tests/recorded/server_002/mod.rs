@@ -1,5 +1,6 @@
 //! `SERVER_002 server-version-mismatch`: every situation of its page, and the rules behind them.
 
+mod first_step;
 mod histories;
 mod membership;
 mod rows_edited;

@@ -1,5 +1,6 @@
 //! The finding of a cluster with several versions.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::order::Order as _;
@@ -83,7 +84,7 @@ pub(super) fn draft(
     let mild = origin.stage == Stage::Rolling && !overdue;
     FindingDraft {
         severity: if mild { Severity::Info } else { Severity::Warning },
-        claim: claim(mix, &sorted, origin.stage),
+        claim: claim(mix, &sorted, origin),
         summary: summary(mix, &sorted, origin.stage),
         key_fields: BTreeMap::from([("stage", stage.into())]),
         details: serde_json::to_value(details).unwrap_or_default(),
@@ -157,20 +158,40 @@ fn risk(gap: Option<Gap>) -> &'static str {
     }
 }
 
-fn claim(mix: &Mix<'_>, sorted: &[Version<'_>], stage: Stage) -> Claim {
+fn claim(mix: &Mix<'_>, sorted: &[Version<'_>], origin: &Origin) -> Claim {
     let versions: Vec<&str> = sorted.iter().map(|(version, _)| *version).collect();
-    let mut odd: Vec<&str> = mix.outliers().into_iter().map(|id| mix.name(id)).collect();
-    odd.sort_unstable();
-    let step = match (stage, mix.majority()) {
-        (Stage::Rolling, _) => Phrase::from("let the upgrade of ").subject().text(" finish"),
-        (_, Some(majority)) => {
-            Phrase::from("bring ").names(&odd).text(" to ").name(majority).text(", like the others")
-        }
-        (_, None) => Phrase::from("bring all servers of ").subject().text(" to one version"),
-    };
-    Claim::new(Verb::RUN, beside(&versions), step)
-        .detail(stage.in_a_word())
+    Claim::new(Verb::RUN, beside(&versions), step(mix, sorted, origin))
+        .detail(origin.stage.in_a_word())
         .in_part_if_silent(mix.cluster.silent.len())
+}
+
+/// What to do first. Most servers run the old version during the first half of every upgrade, and a downgrade
+/// can make streams unreadable. So the step is a downgrade only if a rollback was seen.
+fn step(mix: &Mix<'_>, sorted: &[Version<'_>], origin: &Origin) -> Phrase {
+    let is_rollback = origin.cause == "rollback";
+    if origin.stage == Stage::Rolling {
+        let change = if is_rollback { "rollback" } else { "upgrade" };
+        return Phrase::from(format!("let the {change} of ")).subject().text(" finish");
+    }
+    let is_newest = |version: &&str| {
+        sorted
+            .iter()
+            .all(|(other, _)| version::direction(other, version).is_some_and(Ordering::is_le))
+    };
+    let newest = sorted.iter().map(|(version, _)| *version).find(is_newest);
+    let others = |target: &str| {
+        let others = sorted.iter().filter(|(version, _)| *version != target);
+        let mut names: Vec<&str> = others.flat_map(|(_, ids)| ids).map(|id| mix.name(id)).collect();
+        names.sort_unstable();
+        Phrase::from("bring ").names(&names).text(" to ").name(target)
+    };
+    match (mix.majority(), newest) {
+        (Some(majority), _) if is_rollback || newest == Some(majority) => {
+            others(majority).text(", like the others")
+        }
+        (Some(_), Some(newest)) => others(newest).text(", one at a time"),
+        _ => Phrase::from("bring all servers of ").subject().text(" to one version"),
+    }
 }
 
 fn summary(mix: &Mix<'_>, sorted: &[Version<'_>], stage: Stage) -> String {

@@ -32,7 +32,9 @@ impl RowCheck for StreamsWithoutLimits {
         stream::SEALED.declared(),
         stream::BYTES.declared(),
         stream::REPLICAS.declared(),
+        stream::STORAGE.declared(),
         stream::account::MAX_STORAGE.declared(),
+        stream::account::MAX_MEMORY.declared(),
     ];
 
     fn judge(stream: &Seen<'_, Stream>, (): &mut (), _: &Judging<'_>) -> Judged {
@@ -54,14 +56,24 @@ impl RowCheck for StreamsWithoutLimits {
             .text(" are needed, and set max_age");
         let claim = Claim::new(Verb::HAVE, "no limit", step)
             .explained_by("OPT_IDLE_002", Subject::clone(stream.subject()));
-        let of_account: Row<'_, Account> = stream.row()?.above();
-        let is_bounded =
-            of_account.get(stream::account::MAX_STORAGE).is_ok_and(|most| most < u64::MAX);
-        let until =
-            if is_bounded { "its account has no room left" } else { "its servers are full" };
+        let until = until(&stream.row()?);
         let gain = stream.get(stream::BYTES)?.saturating_mul(stream.get(stream::REPLICAS)?);
         Bad::new(Severity::Info, claim, format!("it grows until {until}"))
             .detail("gain", gain)
             .into()
+    }
+}
+
+/// What stops the growth of a stream without limits.
+fn until(stream: &Row<'_, Stream>) -> &'static str {
+    let in_memory = stream.get(stream::STORAGE).is_ok_and(|storage| storage == "memory");
+    let limit = if in_memory { stream::account::MAX_MEMORY } else { stream::account::MAX_STORAGE };
+    match stream.above::<Account>().get(limit) {
+        Ok(u64::MAX) => "its servers are full",
+        // JSZ has 0 for an account with tiered limits, and its tier may have none.
+        Ok(0) | Err(_) => {
+            "its servers are full, or it reaches a limit of its account if there is one"
+        }
+        Ok(_) => "its account has no room left",
     }
 }

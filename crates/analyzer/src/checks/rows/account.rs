@@ -145,7 +145,7 @@ fn replies<T: Table>(view: &View<'_>) -> Arc<[ToldRow]> {
     view.rows::<T>().map(|(id, bare, row)| told(&census, id, bare, &row)).collect()
 }
 
-fn told<T: Table>(census: &Census, id: &str, bare: bool, row: &Row<'_, T>) -> ToldRow {
+pub(super) fn told<T: Table>(census: &Census, id: &str, bare: bool, row: &Row<'_, T>) -> ToldRow {
     let server = census.servers.get(id).map_or_else(|| id.into(), |s| s.name.clone());
     ToldRow { row: row.keep(), server, bare }
 }

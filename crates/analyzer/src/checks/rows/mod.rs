@@ -5,6 +5,7 @@
 //! |---|---|
 //! | `entries` | everybody of whom there should be a row, and the row that speaks for him |
 //! | `server`, `account`, `leaf`, `stream`, `consumer`, `meta` | who that is in each table |
+//! | `jetstream_account` | accounts with JetStream, and their streams in each domain |
 //! | `cluster` | the servers of a cluster together |
 //! | `ended` | connections that ended, and why |
 //! | `attendance`, `history`, `identity`, `hidden` | who answered now and before, who is who, and why a subject cannot be judged |
@@ -23,6 +24,7 @@ mod group;
 mod hidden;
 mod history;
 mod identity;
+mod jetstream_account;
 mod leaf;
 mod level;
 mod member;
@@ -52,6 +54,7 @@ pub(super) use expiry::{CRITICAL_WITHIN, EXPIRING_WITHIN, URGENT_WITHIN, urgency
 pub(super) use group::{Grouped, Silent};
 pub(super) use hidden::Hidden;
 pub(super) use identity::Identity;
+pub(super) use jetstream_account::{Domain, ON_JETSTREAM_ACCOUNTS};
 pub(super) use leaf::ON_LEAFS;
 pub(super) use level::{Level, Open};
 pub(super) use member::SILENT_AFTER;

@@ -35,8 +35,11 @@ impl RowCheck for SubjectCountImpossible {
             if subjects <= messages {
                 continue;
             }
-            let step =
-                Phrase::from("remove the replica on ").name(server).text(" and add it again");
+            let step = Phrase::from("back up ")
+                .subject()
+                .text(", then rebuild its replica on ")
+                .name(server)
+                .text(" as `hindsight explain JETSTREAM_013` describes");
             let claim = Claim::new(Verb::HAVE, "a damaged index of subjects", step)
                 .detail(Phrase::from("on ").name(server));
             let summary = format!("{server} counts {subjects} subjects among {messages} messages");

@@ -54,8 +54,9 @@ impl RowCheck for ReplicaDivergence {
             let hidden = if is_new { Some(Reason::Contradiction.into()) } else { hidden };
             return hidden.map_or(Ok(Outcome::Ok), Err);
         };
-        let step = Phrase::from("remove the replica that has fewer messages, and add it again");
+        let step = Phrase::from("find out which replica of ").subject().text(" lacks messages");
         let claim = Claim::new(Verb::HAVE, "replicas that differ", step)
+            .then("rebuild that replica as `hindsight explain JETSTREAM_013` describes")
             .detail(Phrase::from("on ").name(&server))
             .explained_by("JETSTREAM_001", Subject::clone(stream.subject()));
         let summary =

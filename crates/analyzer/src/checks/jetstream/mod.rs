@@ -6,6 +6,7 @@ mod hint_005_stream_replica_offline;
 mod hint_009_stream_went_back;
 mod hint_010_mirror_not_following;
 mod hint_011_monitor_metadata_ineffective;
+mod hint_017_stream_under_replicated;
 mod jetstream_001_stream_replica_lag;
 mod jetstream_002_high_subject_cardinality;
 mod jetstream_003_stream_message_limit;
@@ -42,6 +43,7 @@ pub const CHECKS: &[&Check] = &[
     &hint_009_stream_went_back::CHECK,
     &hint_010_mirror_not_following::CHECK,
     &hint_011_monitor_metadata_ineffective::CHECK,
+    &hint_017_stream_under_replicated::CHECK,
     &jetstream_001_stream_replica_lag::CHECK,
     &jetstream_002_high_subject_cardinality::CHECK,
     &jetstream_003_stream_message_limit::CHECK,

@@ -75,7 +75,11 @@ struct Silence {
 /// Nobody waits for these members any more.
 fn left_behind(names: &[SmolStr], silence: Bad) -> Bad {
     let what = if names.len() == 1 { "a forgotten member" } else { "forgotten members" };
-    let step = Phrase::from("remove ").names(names).text(": `nats server cluster peer-remove`");
-    let claim = Claim::new(Verb::HAVE, what, step).detail(Phrase::default().names(names));
+    let step =
+        Phrase::from("make sure that other servers can take over the replicas of ").names(names);
+    let remove =
+        Phrase::from("remove ").names(names).text(": `nats server cluster peer-remove SERVER`");
+    let claim =
+        Claim::new(Verb::HAVE, what, step).then(remove).detail(Phrase::default().names(names));
     silence.milder().kind("left_behind").claim(claim)
 }

@@ -20,6 +20,8 @@ pub enum Activation {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Claims {
     pub(crate) limits: Vec<(&'static str, i64)>,
+    /// Most bytes on disk for the streams with a number of replicas.
+    pub(crate) tiers: Vec<(u8, i64)>,
     pub(crate) exports: Vec<Export>,
     pub(crate) imports: Vec<Import>,
     pub(crate) validity: Validity,
@@ -56,6 +58,10 @@ impl Claims {
         });
         for (name, limit) in &self.limits {
             limits[*name] = json!(limit);
+        }
+        for (replicas, bytes) in &self.tiers {
+            limits["tiered_limits"][format!("R{replicas}")] =
+                json!({ "disk_storage": bytes, "streams": -1, "consumer": -1 });
         }
         let export = |export: &Export| {
             let Export { kind, subject, needs_token } = export;

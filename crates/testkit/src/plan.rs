@@ -84,6 +84,13 @@ impl Account {
         self
     }
 
+    /// In operator mode, lets the account keep this many bytes on disk in streams with a number of replicas.
+    #[must_use]
+    pub fn tier(mut self, replicas: u8, bytes: i64) -> Account {
+        self.claims.tiers.push((replicas, bytes));
+        self
+    }
+
     /// In operator mode, the account expires this long after the system was planned.
     #[must_use]
     pub fn expires_in(mut self, time: Duration) -> Account {

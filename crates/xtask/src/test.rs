@@ -5,11 +5,11 @@ use std::io::{self, BufRead, BufReader, Write};
 use std::process::Stdio;
 
 use clap::Args;
-use nats_hindsight_testkit::{cargo, fetch_all, python};
+use nats_hindsight_testkit::{cargo, fetch_all, nats_binary, python};
 
 use crate::Outcome;
 
-/// Fetch the pinned servers and Python packages, then run all tests of the workspace
+/// Fetch the pinned servers, Python packages and nats tool, then run all tests of the workspace
 #[derive(Args)]
 #[command(after_help = "Examples:
   cargo xtask test
@@ -42,6 +42,8 @@ impl Test {
         let servers = fetch_all()?;
         let mut errors = io::stderr();
         writeln!(errors, "{} servers and {} are ready", servers.len(), interpreter.display())?;
+        writeln!(errors, "preparing the nats tool; its first build takes a few minutes")?;
+        nats_binary()?;
         if self.prepare {
             return Ok(true);
         }

@@ -13,4 +13,5 @@ mod recorder;
 mod scale;
 mod secrets;
 mod settings_by_release;
+mod verdicts;
 mod watching;

@@ -8,6 +8,7 @@ use nats_hindsight_analyzer::registry;
 use nats_hindsight_model::rows::tables::columns;
 use nats_hindsight_model::rows::{Absent, Declared, Role, TableKind};
 use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_testkit::VERSIONS;
 use nats_hindsight_tests::cases::rows::{rows, set_column};
 use nats_hindsight_tests::recording::{Recording, fixtures};
 use nats_hindsight_tests::verdicts::judge_opened;
@@ -18,6 +19,16 @@ use serde_json::Value;
 /// filter or one of the newer settings of streams, no request waits, JetStream is on, and the operator
 /// has one key that never expires.
 const OMITTED: &[&str] = &[
+    "account-details.R1_MAX_MEMORY",
+    "account-details.R1_MAX_STORAGE",
+    "account-details.R2_MAX_MEMORY",
+    "account-details.R2_MAX_STORAGE",
+    "account-details.R3_MAX_MEMORY",
+    "account-details.R3_MAX_STORAGE",
+    "account-details.R4_MAX_MEMORY",
+    "account-details.R4_MAX_STORAGE",
+    "account-details.R5_MAX_MEMORY",
+    "account-details.R5_MAX_STORAGE",
     "account-details.SIGNING_KEYS",
     "connections.STALLS",
     "consumers.FILTER",
@@ -61,6 +72,7 @@ const OMITTED: &[&str] = &[
     "streams.DESCRIPTION",
     "streams.DISCARD_PER_SUBJECT",
     "streams.MARKER_TTL",
+    "streams.MIGRATING",
     "streams.MIRROR_API",
     "streams.MIRROR_ERROR",
     "streams.MIRROR_FILTER",
@@ -111,31 +123,29 @@ fn every_column_is_in_the_replies_of_every_release_that_has_it() {
         });
         let without: BTreeSet<String> =
             without.map(|path| path.file_name().unwrap().to_str().unwrap().to_owned()).collect();
-        // A later release has what its documentation says it has.
-        let since = column.doc.split_once("From ").and_then(|(_, rest)| rest.split_once(" on"));
         // 2.10.25 has RAFTZ over HTTP only.
         let is_asked =
             |release: &String| column.table.endpoint() != Endpoint::RAFTZ || release != "2.10.25";
-        let is_late = |release: &String| {
-            !is_asked(release) || since.is_some_and(|(since, _)| minor(release) < minor(since))
-        };
+        let is_late =
+            |release: &String| !is_asked(release) || !column.is_reported_by(Some(release));
         let expected = is_not_recorded(column);
         let may_be_omitted = expected || column.absent == Absent::Zero;
         if expected != (without.len() == 6) || (!may_be_omitted && !without.iter().all(is_late)) {
             wrong.push(format!("{} is not in {without:?}", name(column)));
         }
+        // Operator mode has had the names of accounts for longer.
+        let is_early =
+            |release: &&str| !column.is_reported_by(Some(release)) && !without.contains(*release);
+        if name(column) != "account-details.NAME" && VERSIONS.iter().any(is_early) {
+            wrong.push(format!("{} is older than it is declared", name(column)));
+        }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-/// The second number of a version.
-fn minor(version: &str) -> u32 {
-    version.split('.').nth(1).and_then(|number| number.parse().ok()).unwrap_or_default()
-}
-
 /// Columns that only add to what a check says: without them it judges all the same. `CHANGE_004`
 /// compares the settings that there are.
-const ADDED: [(&str, &[&str]); 33] = [
+const ADDED: [(&str, &[&str]); 35] = [
     ("CHANGE_001", &["CONFIG_DIGEST"]),
     ("CHANGE_004", &["RAFT_GROUP"]),
     ("CONSUMER_001", &["LEADER_SINCE"]),
@@ -159,8 +169,12 @@ const ADDED: [(&str, &[&str]); 33] = [
     ("META_006", META_GROUP),
     ("META_008", &["META_PENDING_CHANGES", "JS_META_PENDING"]),
     ("OPT_IDLE_002", &["BYTES", "DELIVERED", "DELIVERED_AT", "MESSAGES", "REPLICAS"]),
-    ("OPT_SYS_001", &["BYTES", "MAX_STORAGE", "REPLICAS"]),
-    ("SERVER_007", &["HOST"]),
+    ("OPT_SYS_001", &["BYTES", "MAX_MEMORY", "MAX_STORAGE", "REPLICAS", "STORAGE"]),
+    // Those of a server whose only account is the system account.
+    ("SERVER_007", &["CONFIG_LOADED", "HOST", "START"]),
+    ("HINT_017", &["MIGRATING", "NAME"]),
+    // Those of a consumer that stands before the first message.
+    ("CONSUMER_004", &["CREATED", "LAST_TS", "MIRROR_TRANSFORMS", "RETENTION"]),
     ("SERVER_008", &["CONFIG_DIGEST", "CONNECTIONS", "MEMORY"]),
     // The place of a route in its list.
     ("SERVER_010", &["ID"]),

@@ -17,6 +17,7 @@ mod judged;
 pub mod list;
 pub mod output;
 mod recorded;
+mod repeated;
 mod run;
 mod served;
 pub mod table;

@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use nats_hindsight_model::epoch::{Epoch, ServerIdentity};
 use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{columns, name_of};
-use nats_hindsight_model::rows::{Absent, Cell, Declared, TableKind, Type, span};
+use nats_hindsight_model::rows::{self, Absent, Cell, Declared, TableKind, Type, span};
 use nats_hindsight_model::{JoinCache, View};
 use nats_hindsight_snapshot::Endpoints;
 
+use crate::repeated::{self, Merged};
 use crate::served::{self, Served};
 use crate::table::{Column, Kind, Row, Table, Value, pick};
 
@@ -101,6 +102,11 @@ fn above(table: TableKind) -> Vec<(TableKind, &'static Declared)> {
     let mut all: Vec<_> = list.filter_map(|(above, _)| Some((above, name_of(above)?))).collect();
     all.reverse();
     all
+}
+
+/// The columns that identify a row on its server.
+fn keys(table: TableKind) -> Vec<&'static Declared> {
+    above(table).into_iter().map(|(_, key)| key).chain(name_of(table)).collect()
 }
 
 const fn type_of(column: &Declared) -> Kind {
@@ -227,7 +233,9 @@ impl<'a> Reader<'a> {
 
     fn replies(&self, kind: TableKind, places: &[usize]) -> Vec<Row> {
         let places: Vec<Place> = places.iter().filter_map(|at| Place::of(kind, *at)).collect();
-        let rows = self.view.all_rows(kind).into_iter().map(|told| {
+        let rows = repeated::merge(kind, &keys(kind), self.view.all_rows(kind));
+        let rows = rows.into_iter().map(|merged: Merged<'_>| {
+            let told = &merged.first;
             let known = self.servers.get(told.server);
             let own = |place: &Place| match place {
                 Place::Common(at) => self.common[*at].clone(),
@@ -237,13 +245,13 @@ impl<'a> Reader<'a> {
                 Place::Told(3) => Value::known(known.and_then(|server| server.version.as_ref())),
                 Place::Told(_) => Value::known(told.scope.and_then(|scope| scope.account.as_ref())),
                 Place::Own(column) if std::ptr::eq(*column, open::ACCOUNT.declared()) => {
-                    let account =
-                        told.row.of_table().and_then(|row| self.view.account_of(told.server, &row));
+                    let mut rows = merged.rows().filter_map(rows::Row::of_table);
+                    let account = rows.find_map(|row| self.view.account_of(told.server, &row));
                     Value::Text(account.unwrap_or_default())
                 }
                 Place::Key(column) | Place::Own(column) => {
                     let version = known.and_then(|server| server.version.as_deref());
-                    value(column, told.row.cell(column), version)
+                    value(column, merged.cell(column), version)
                 }
             };
             places.iter().map(own).collect()
@@ -291,6 +299,6 @@ impl Recorded {
         };
         // Somebody may only want to count the rows.
         let any = name_of(kind).or_else(|| columns(kind).first().copied());
-        any.into_iter().chain(places.iter().filter_map(own)).collect()
+        any.into_iter().chain(keys(kind)).chain(places.iter().filter_map(own)).collect()
     }
 }

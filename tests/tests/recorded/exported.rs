@@ -78,8 +78,8 @@ fn connections_of_an_archive_have_their_account() {
     ];
     assert_eq!(export(folder.path(), &arguments).0, Some(0));
     let all = lines(&folder.path().join("tables/connections.jsonl"));
-    let of_servers = all.iter().filter(|row| row["asked_account"].is_null());
-    let accounts: Vec<&str> = of_servers.map(|row| row["account"].as_str().unwrap()).collect();
+    assert!(all.iter().all(|row| row["asked_account"].is_null()), "each is listed once");
+    let accounts: Vec<&str> = all.iter().map(|row| row["account"].as_str().unwrap()).collect();
     assert_eq!(accounts, ["APP", "APP", "APP", "APP", "APP", "SYS"]);
 }
 

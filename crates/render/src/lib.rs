@@ -7,6 +7,7 @@ pub mod json;
 pub mod jsonl;
 pub mod junit;
 pub mod markdown;
+pub mod not_seen;
 pub mod page;
 pub mod prometheus;
 mod row;

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use jiff::Timestamp;
 
+use super::not_seen;
 use super::row::{Row, rows};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{CheckTotals, Report};
@@ -66,7 +67,26 @@ pub fn render(report: &Report) -> String {
             let _ = writeln!(text, "hindsight_last_epoch_seconds{labels} {time}");
         }
     }
+    completeness(&mut text, report);
     text
+}
+
+/// Without this, a system that nobody could see looks like one without findings.
+fn completeness(text: &mut String, report: &Report) {
+    head(
+        text,
+        "complete",
+        "Whether enough was seen to take the absence of findings for good news.",
+    );
+    for system in &report.systems {
+        let labels = labels(&[("system", &system.system)]);
+        let complete = u8::from(system.headline.complete);
+        let _ = writeln!(text, "hindsight_complete{labels} {complete}");
+    }
+    // As a label, each new sentence would begin a new series.
+    for missing in not_seen::lines(report) {
+        let _ = writeln!(text, "# {missing}");
+    }
 }
 
 fn head(text: &mut String, name: &str, help: &str) {

@@ -103,15 +103,6 @@ pub(super) fn entries(system: &SystemReport) -> impl Iterator<Item = Entry<'_>> 
     })
 }
 
-/// What is missing in each system, so that no finding is not taken for good news.
-pub(super) fn not_seen(report: &Report) -> impl Iterator<Item = String> {
-    let incomplete = report.systems.iter().filter(|system| !system.headline.complete);
-    incomplete.map(|system| {
-        let all: Vec<String> = system.headline.not_seen.iter().map(ToString::to_string).collect();
-        plain::shown(&format!("{}: {}", system.system, all.join(". ")))
-    })
-}
-
 impl Row<'_> {
     /// The subject in words, safe to show.
     pub(super) fn subject(&self) -> String {

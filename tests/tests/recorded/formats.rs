@@ -29,9 +29,11 @@ const OF_FINDINGS: [(&str, Entries); 6] = [
     }),
     ("sarif", |report| {
         let sarif: Value = serde_json::from_str(&sarif::render(report)).unwrap();
-        sarif["runs"][0]["results"].as_array().unwrap().iter().map(texts).collect()
+        let run = &sarif["runs"][0];
+        let lists = [&run["results"], &run["properties"]["endedResults"]];
+        lists.iter().flat_map(|list| list.as_array().unwrap()).map(texts).collect()
     }),
-    ("junit", failures),
+    ("junit", junit_lines),
     ("prometheus", |report| {
         let text = prometheus::render(report);
         let findings = text.lines().filter(|line| line.starts_with("hindsight_finding{"));
@@ -48,7 +50,10 @@ const OF_ROWS: [(&str, Entries); 2] = [
     ("github", |report| {
         let text = github::render(report);
         let findings = text.lines().filter(|line| !line.contains(" title=Not seen::"));
-        findings.map(|line| line.replace("%25", "%")).collect()
+        // A summary has its counts in the first line, and then an entry in each.
+        let entries = findings.flat_map(|line| line.split("%0A").skip(line.contains("%0A").into()));
+        let entries = entries.filter(|entry| !entry.starts_with("Not seen: "));
+        entries.map(|entry| entry.replace("%25", "%")).collect()
     }),
     ("markdown", |report| {
         let text = markdown::render(report);
@@ -72,15 +77,16 @@ fn without_entities(text: &str) -> String {
     text.replace("&amp;", "&")
 }
 
-fn failures(report: &Report) -> Vec<String> {
+fn junit_lines(report: &Report) -> Vec<String> {
     let text = junit::render(report);
     let document = roxmltree::Document::parse(&text).unwrap();
-    let failures = document.descendants().filter(|node| node.has_tag_name("failure"));
-    failures
-        .map(|node| {
+    let lists = document.descendants();
+    let lists =
+        lists.filter(|node| node.has_tag_name("failure") || node.has_tag_name("system-out"));
+    lists
+        .flat_map(|node| {
             let case = node.parent().and_then(|case| case.attribute("name")).unwrap();
-            let kind = node.attribute("type").unwrap();
-            format!("{case} {kind} {}", node.text().unwrap_or_default())
+            node.text().unwrap().lines().map(move |line| format!("{case} {line}"))
         })
         .collect()
 }
@@ -156,11 +162,16 @@ fn formats_for_people_show_the_same_events() {
         let rows: Vec<_> = judged.report.systems.iter().flat_map(expected_rows).collect();
         for (format, entries) in OF_ROWS {
             let entries = entries(&judged.report);
-            assert_eq!(entries.len(), rows.len(), "{scenario} as {format}");
+            // The summary of GitHub counts the rows for which it has no room.
+            let (cut, entries): (Vec<_>, Vec<_>) =
+                entries.into_iter().partition(|entry| entry.contains(" not listed here;"));
+            let count = |entry: &String| entry.split(' ').next().unwrap().parse::<usize>().unwrap();
+            let cut: usize = cut.iter().map(count).sum();
+            assert_eq!(entries.len() + cut, rows.len(), "{scenario} as {format}");
             let fits = |row: &[String; 7]| {
                 entries.iter().any(|entry| row.iter().all(|word| entry.contains(word)))
             };
-            let missing = rows.iter().find(|row| !fits(row));
+            let missing = rows.iter().filter(|row| !fits(row)).nth(cut);
             assert!(missing.is_none(), "{scenario} as {format}: {missing:?}\n{entries:#?}");
         }
     }

@@ -12,6 +12,7 @@ mod changes;
 mod check_smoke;
 mod cli_commands;
 mod columns;
+mod consumers_of_formats;
 mod crowds;
 mod damage;
 mod deleted;

@@ -18,7 +18,7 @@ use nats_hindsight_files::Inputs;
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::html::Changed;
 use nats_hindsight_render::{
-    csv, github, html, json, jsonl, junit, markdown, prometheus, sarif, text,
+    csv, github, html, json, jsonl, junit, markdown, not_seen, prometheus, sarif, text,
 };
 use nats_hindsight_settings as settings;
 use nats_hindsight_settings::time::Time;
@@ -194,22 +194,6 @@ pub(crate) fn run(args: &AnalyzeArgs, color: Color) -> Result<ExitCode, CliError
     if let Some(name) = &args.system {
         view::only_system(&mut report, name)?;
     }
-    let changes = changes(args, &intake, &options)?;
-    let view = view::text(&report, args)?;
-    let files = args.report.iter();
-    results::replace(
-        files.map(|(format, path)| (&**path, render(&report, *format, false, &changes))),
-    )?;
-    if args.open {
-        browser::open(&html::render_with(&report, &changes))?;
-    }
-    match (args.format, view) {
-        (Format::Text, Some(view)) => print(color, |style| view.render(&report, style))?,
-        (Format::Json, _) => {
-            printed(json::write(&report, &mut io::stdout().lock()))?;
-        }
-        (format, _) => print(color, |style| render(&report, format, style, &changes))?,
-    }
     let named: Vec<&str> = options.checks.iter().map(|check| check.code).collect();
     let named = if args.check.is_empty() { &[] } else { &named[..] };
     let outcome = Outcome::from_report(
@@ -218,6 +202,25 @@ pub(crate) fn run(args: &AnalyzeArgs, color: Color) -> Result<ExitCode, CliError
         args.fail_on_open,
         args.require_coverage.then_some(named),
     );
+    let changes = changes(args, &intake, &options)?;
+    let view = view::text(&report, args)?;
+    let files = args.report.iter();
+    results::replace(files.map(|(format, path)| {
+        (&**path, render(&report, *format, false, &changes, args, &outcome))
+    }))?;
+    if args.open {
+        browser::open(&html::render_with(&report, &changes))?;
+    }
+    match (args.format, view) {
+        (Format::Text, Some(view)) => print(color, |style| view.render(&report, style))?,
+        (Format::Json, _) => {
+            printed(json::write(&report, &mut io::stdout().lock()))?;
+        }
+        (format, _) => {
+            print(color, |style| render(&report, format, style, &changes, args, &outcome))?;
+        }
+    }
+    warn_of_not_seen(args, &report);
     if let Some(message) = outcome.message() {
         print_message("error", message);
     }
@@ -286,7 +289,21 @@ fn changes(
     Ok(all.map(|one| Changed { system: one.system, time: one.time, says: one.says }).collect())
 }
 
-fn render(report: &Report, format: Format, style: bool, changes: &[Changed]) -> String {
+/// A bare list of findings has no place for what was not seen, and an empty one reads as an all-clear.
+fn warn_of_not_seen(args: &AnalyzeArgs, report: &Report) {
+    if matches!(args.format, Format::Csv | Format::Jsonl) {
+        not_seen::lines(report).for_each(|line| print_message("warning", &line));
+    }
+}
+
+fn render(
+    report: &Report,
+    format: Format,
+    style: bool,
+    changes: &[Changed],
+    args: &AnalyzeArgs,
+    outcome: &Outcome,
+) -> String {
     match format {
         Format::Text => text::render(report, style),
         Format::Json => json::render(report),
@@ -295,7 +312,11 @@ fn render(report: &Report, format: Format, style: bool, changes: &[Changed]) -> 
         Format::Jsonl => jsonl::render(report),
         Format::Csv => csv::render(report),
         Format::Sarif => sarif::render(report),
-        Format::Junit => junit::render(report),
+        Format::Junit => {
+            let (least, open_only) = (args.fail_on.severity(), args.fail_on_open);
+            let fails = |one: &_| least.is_some_and(|least| outcome::fails(one, least, open_only));
+            junit::render_with(report, &fails, outcome.message())
+        }
         Format::Github => github::render(report),
         Format::Prometheus => prometheus::render(report),
     }

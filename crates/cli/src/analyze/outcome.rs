@@ -1,6 +1,6 @@
 //! Turns a report into an exit code.
 
-use nats_hindsight_analyzer::report::{Report, Severity, SystemReport};
+use nats_hindsight_analyzer::report::{Finding, Report, Severity, SystemReport};
 
 use crate::sources;
 
@@ -70,13 +70,17 @@ fn not_judged(report: &Report) -> Option<String> {
 }
 
 fn has_findings(report: &Report, severity: Severity, open_only: bool) -> bool {
-    report.systems.iter().flat_map(|system| &system.findings).any(|finding| {
-        if open_only {
-            finding.closed.is_none() && finding.severity >= severity
-        } else {
-            finding.worst_severity >= severity
-        }
-    })
+    let mut findings = report.systems.iter().flat_map(|system| &system.findings);
+    findings.any(|finding| fails(finding, severity, open_only))
+}
+
+/// Whether a finding makes the exit code 1.
+pub(super) fn fails(finding: &Finding, severity: Severity, open_only: bool) -> bool {
+    if open_only {
+        finding.closed.is_none() && finding.severity >= severity
+    } else {
+        finding.worst_severity >= severity
+    }
 }
 
 /// What was asked for and is missing. For a check that the user named, all that it lacks counts.

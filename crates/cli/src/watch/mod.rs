@@ -3,8 +3,10 @@
 //! Epochs are written as `collect` writes them, and judged from these files. So what is told here is what
 //! `analyze` says of them later, and a restart goes on where the last run ended.
 
+mod chat;
 pub(crate) mod live;
 mod metrics;
+mod webhook;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -13,13 +15,14 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use nats_hindsight_analyzer::engine::{Follower, News};
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{Finding, Severity};
+use nats_hindsight_analyzer::report::{BlindSpot, Finding, Severity};
 use nats_hindsight_collector::{Output, Settings};
 use nats_hindsight_render::{json, prometheus};
 use nats_hindsight_settings as settings;
 use serde::Serialize;
 
 use self::metrics::Metrics;
+use self::webhook::Webhook;
 use crate::collect::{self, CollectArgs};
 use crate::error::{CliError, print_message};
 use crate::output::{event_line, print_event};
@@ -37,9 +40,6 @@ Examples:
 /// Time between two epochs, unless `--every` says another one.
 const EVERY: Duration = Duration::from_mins(1);
 
-/// How long a webhook may take.
-const WEBHOOK: Duration = Duration::from_secs(10);
-
 #[derive(Debug, Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct WatchArgs {
@@ -51,8 +51,9 @@ pub(crate) struct WatchArgs {
     /// Tell only of findings that are at least this severe.
     #[arg(long, value_enum, default_value_t = Least::Info, help_heading = "Telling")]
     least: Least,
-    /// Send each event to this address, as JSON in a POST request.
+    /// Send each event to this URL, as JSON in a POST request. Failed requests are retried.
     #[arg(long, value_name = "URL", help_heading = "Telling")]
+    #[arg(env = "HINDSIGHT_WEBHOOK", hide_env_values = true)]
     webhook: Option<String>,
     /// Serve open findings as metrics for Prometheus. The port has no password.
     #[arg(long, value_name = "HOST:PORT", help_heading = "Telling")]
@@ -86,6 +87,8 @@ struct Told<'a> {
     event: &'static str,
     system: &'a str,
     time: &'a str,
+    /// The event in one line, for a chat.
+    text: String,
     finding: &'a Finding,
 }
 
@@ -101,7 +104,7 @@ pub(crate) fn run(mut args: WatchArgs) -> Result<ExitCode, CliError> {
         system: settings.system.clone(),
         format: args.format,
         least: args.least.into(),
-        webhook: args.webhook,
+        webhook: args.webhook.as_deref().map(Webhook::start).transpose()?,
         metrics: args.metrics.as_deref().map(Metrics::serve).transpose()?,
     };
     let mut follower = Follower::new(&settings.system, &options)?;
@@ -150,7 +153,7 @@ struct Teller {
     system: String,
     format: Format,
     least: Severity,
-    webhook: Option<String>,
+    webhook: Option<Webhook>,
     metrics: Option<Metrics>,
 }
 
@@ -160,12 +163,13 @@ impl Teller {
         for (event, findings) in all {
             for finding in findings.iter().filter(|one| one.worst_severity >= self.least) {
                 let time = &news.epoch.time;
-                let event = Told { event, system: &self.system, time, finding };
+                let text = chat::message(mark(event, finding), &self.system, finding);
+                let event = Told { event, system: &self.system, time, text, finding };
+                self.post(&event);
                 print_event(&match self.format {
                     Format::Text => line(&event),
                     Format::Jsonl => json::line(&event),
                 })?;
-                self.post(&event);
             }
         }
         self.show_metrics(news, follower);
@@ -174,29 +178,34 @@ impl Teller {
 
     fn show_metrics(&self, news: &News, follower: &Follower<'_>) {
         if let Some(metrics) = &self.metrics {
-            metrics.show(prometheus::render(&follower.report(&news.epoch)));
+            let mut report = follower.report(&news.epoch);
+            // This report has no headline. It shows the present, so the last epoch decides.
+            for system in &mut report.systems {
+                system.headline.complete =
+                    news.epoch.complete && !news.blind.iter().any(BlindSpot::is_gap);
+            }
+            metrics.show(prometheus::render(&report));
         }
     }
 
-    /// A webhook that fails is a warning: the event is on standard output and in the recordings.
-    fn post(&self, event: &Told<'_>) {
-        let Some(address) = &self.webhook else { return };
-        let config = ureq::Agent::config_builder().timeout_global(Some(WEBHOOK)).build();
-        let sent = ureq::Agent::new_with_config(config)
-            .post(address)
-            .header("content-type", "application/json")
-            .send(json::line(event));
-        if let Err(error) = sent {
-            print_message("warning", &format!("the webhook was not told: {error}"));
+    fn post(&self, told: &Told<'_>) {
+        if let Some(webhook) = &self.webhook {
+            let Told { event, time, finding, .. } = told;
+            let name = format!("{} {} {event} at {time}", finding.code, finding.id);
+            webhook.send(name, json::line(told));
         }
+    }
+}
+
+fn mark(event: &str, finding: &Finding) -> &'static str {
+    match event {
+        "closed" => "over",
+        _ => finding.severity.as_str(),
     }
 }
 
 fn line(event: &Told<'_>) -> String {
     let finding = event.finding;
-    let mark = match event.event {
-        "closed" => "over",
-        _ => finding.severity.as_str(),
-    };
-    event_line(event.time, mark, &finding.id, &plain::shown(&finding.says.to_string()))
+    let says = plain::shown(&finding.says.to_string());
+    event_line(event.time, mark(event.event, finding), &finding.id, &says)
 }

@@ -2,6 +2,7 @@
 
 mod hook;
 mod pipelines;
+mod webhook;
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -35,6 +36,12 @@ fn watch(url: &str, folder: &Path, told: &Path, metrics: &str, hook: &str) -> An
         .stdin(Stdio::null());
     command.stdout(File::options().create(true).append(true).open(told)?).stderr(Stdio::null());
     Ok(Process::spawn("watch", &mut command)?)
+}
+
+/// How many snapshots are finished. The folder also holds the collector's own files.
+fn epochs(folder: &Path) -> usize {
+    let files = fs::read_dir(folder).into_iter().flatten().flatten();
+    files.filter(|file| file.path().extension().is_some_and(|end| end == "zst")).count()
 }
 
 fn events(told: &Path) -> Vec<Value> {
@@ -73,8 +80,8 @@ fn what_watch_tells_is_what_analyze_says() -> Any<()> {
     let address = hook.start()?;
     let mut running = watch(&url, folder.path(), &told, &metrics, &address)?;
     wait_until("two epochs are written", PATIENCE, || {
-        let count = fs::read_dir(folder.path()).map_or(0, |all| all.flatten().count());
-        if count > 2 { Ok(()) } else { Err(format!("{count} files")) }
+        let count = epochs(folder.path());
+        if count >= 2 { Ok(()) } else { Err(format!("{count} epochs")) }
     })?;
     system.kill("a3")?;
     wait_for(&told, "opened", "HINT_001")?;

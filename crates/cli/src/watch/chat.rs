@@ -73,4 +73,21 @@ mod tests {
             assert_eq!(inert(name), shown);
         }
     }
+
+    #[test]
+    fn no_combination_of_characters_makes_markup() {
+        let pieces = ["a", "www", "é", "@", "#", ":", "/", ".", "<", "[", "]", "(", "\\"];
+        let mut names = vec![String::new()];
+        for _ in 0..4 {
+            names = names
+                .iter()
+                .flat_map(|name| pieces.map(|piece| format!("{name}{piece}")))
+                .collect();
+        }
+        for name in names {
+            let shown = inert(&name);
+            let markup = ["<", "](", "@a", "#a", ":/", ":a", ".a", ".é", "www."];
+            assert!(!markup.iter().any(|markup| shown.contains(markup)), "{name}: {shown}");
+        }
+    }
 }

@@ -149,7 +149,7 @@ fn accounts(epoch: &Epoch) -> BTreeMap<&str, &str> {
 }
 
 /// Names of servers by id, from the header, their peers and their own replies.
-fn server_names(epoch: &Epoch) -> BTreeMap<&str, &str> {
+pub(super) fn server_names(epoch: &Epoch) -> BTreeMap<&str, &str> {
     let expected = epoch.header.expects.servers.iter();
     let peers = epoch.routez.iter().flat_map(|record| &record.peers);
     expected

@@ -15,6 +15,7 @@
 //! While an epoch is judged, the next few are observed in parallel, so memory does not grow with the
 //! length of the sequence.
 
+mod blame;
 mod by_subject;
 mod coverage;
 mod findings;
@@ -43,6 +44,7 @@ use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::systems::{self, System};
 use rayon::ThreadPool;
 
+pub(crate) use self::blame::noted_causes;
 pub use fold::VerdictRow;
 pub use follow::{Follower, News};
 pub(crate) use observe::unknown_lines;

@@ -12,6 +12,7 @@ use nats_hindsight_model::{JoinCache, View};
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
 use rayon::prelude::*;
 
+use super::blame::{Blame, noted_causes};
 use super::coverage::Requests;
 use super::overview::Joins;
 use crate::check::{Check, Opaque, Scan};
@@ -28,6 +29,8 @@ pub(super) struct Observed {
     pub(super) joins: Joins,
     /// How the requests went.
     pub(super) requests: Requests,
+    /// The gaps that no server is to blame for.
+    pub(super) blame: Blame,
     /// What could not be used.
     pub(super) problems: Vec<Problem>,
 }
@@ -91,6 +94,7 @@ pub(super) fn observe(
         outputs,
         joins: of_most,
         requests: Requests::of(&epoch, &wanted),
+        blame: Blame::of(&epoch, index.was_interrupted(&epoch)),
         epoch: summarize(index, &epoch, context),
         problems: index.problems.iter().cloned().chain(problems).collect(),
     };
@@ -148,7 +152,7 @@ fn summarize(index: &EpochIndex, epoch: &Epoch, context: EpochContext) -> EpochS
         digest: epoch.digest.clone(),
         context,
         clocks: Clocks::of(epoch),
-        unreadable: replies.chain(unknown_lines(epoch)).collect(),
+        unreadable: replies.chain(unknown_lines(epoch)).chain(noted_causes(epoch)).collect(),
     }
 }
 

@@ -111,7 +111,7 @@ impl<'a> Timeline<'a> {
 
     /// Lets all checks judge the next epoch.
     pub(super) fn judge(&mut self, observed: Observed, track: usize) -> EpochRow {
-        let Observed { epoch, outputs, joins, requests, problems } = observed;
+        let Observed { epoch, outputs, joins, requests, blame, problems } = observed;
         let context = epoch.context;
         self.add_problems(&problems, &epoch);
         self.coverage.add(context.epoch, &requests);
@@ -130,7 +130,9 @@ impl<'a> Timeline<'a> {
             .with_max_len(1)
             .map(|((output, state), check)| {
                 let state = state.as_mut().filter(|_| in_order);
-                judgement(check, self.options, output, state, context)
+                let mut judgement = judgement(check, self.options, output, state, context)?;
+                blame.correct(&mut judgement, check.endpoints(), check.required);
+                Some(judgement)
             })
             .collect();
         for (check, judgement) in judgements.into_iter().enumerate() {

@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use super::epoch::EpochSurvey;
 use crate::check::Check;
+use crate::verdict::Reason;
 
 /// A check that cannot judge, because none of the endpoints that it needs was answered, or none in full.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -116,7 +117,11 @@ fn profile_with(endpoint: &Endpoint) -> String {
 
 /// How the requests to some endpoints went, in words.
 fn outcomes(epoch: &EpochSurvey, group: &[Endpoint]) -> String {
-    let no_request = if epoch.whole { "not asked" } else { "not asked, or lost with the damage" };
+    let no_request = match (epoch.whole, epoch.interrupted) {
+        (true, false) => "not asked",
+        (true, true) => "the collector was interrupted",
+        (false, _) => "not asked, or lost with the damage",
+    };
     let mut endpoints: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for endpoint in group {
         let statuses: Vec<String> = epoch
@@ -140,6 +145,11 @@ fn outcomes(epoch: &EpochSurvey, group: &[Endpoint]) -> String {
 fn cure(epoch: &EpochSurvey, group: &[Endpoint]) -> String {
     if !epoch.whole {
         return "get the whole file: this one is cut or damaged".to_owned();
+    }
+    let mut causes = epoch.causes.iter().filter(|(endpoint, _)| group.contains(endpoint));
+    let of_cause = causes.find_map(|(_, cause)| Reason::of_cause(*cause));
+    if let Some(reason) = of_cause.or(epoch.interrupted.then_some(Reason::Interrupted)) {
+        return reason.cure().to_owned();
     }
     let outcome = |status: Status| {
         group.iter().find(|endpoint| {

@@ -6,17 +6,18 @@ use nats_hindsight_model::decode;
 use nats_hindsight_model::epoch::Epoch;
 use nats_hindsight_model::intake::{EpochIndex, Problem};
 use nats_hindsight_snapshot::Endpoint;
-use nats_hindsight_snapshot::lines::CaptureLine;
+use nats_hindsight_snapshot::lines::{CaptureLine, Cause};
 use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::servers::{ServerSurvey, servers};
 use super::streams::{StreamsSurvey, streams};
-use crate::engine::unknown_lines;
+use crate::engine::{noted_causes, unknown_lines};
 use crate::report::rfc3339;
 
 /// One epoch.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
+#[expect(clippy::struct_excessive_bools, reason = "they are fields of the JSON output")]
 pub struct EpochSurvey {
     /// Position in the recording, from 0.
     pub index: usize,
@@ -34,6 +35,8 @@ pub struct EpochSurvey {
     pub whole: bool,
     /// Whether every request got all expected answers.
     pub complete: bool,
+    /// Whether the collector was stopped before the end of the epoch.
+    pub interrupted: bool,
     /// Number of frames; for an archive or saved replies, of pages.
     pub frames: usize,
     /// Number of pages of an archive or of saved replies; null for a snapshot, which has frames.
@@ -53,6 +56,9 @@ pub struct EpochSurvey {
     /// Endpoints of which only what concerns services was asked for.
     #[serde(skip)]
     pub(super) of_services: BTreeSet<Endpoint>,
+    /// Endpoints with a gap that no server is to blame for, and its cause.
+    #[serde(skip)]
+    pub(super) causes: BTreeSet<(Endpoint, Cause)>,
     /// Whether servers were asked, over the system account or over HTTP.
     #[serde(skip)]
     pub(super) asked_servers: bool,
@@ -65,7 +71,8 @@ pub(super) fn survey(index: usize, at: &EpochIndex) -> (EpochSurvey, Vec<Problem
     problems.extend(unknown_parts(at, &epoch));
     let instances: BTreeSet<&str> =
         epoch.services.iter().map(|record| record.id.as_str()).collect();
-    let (servers, silent) = servers(&epoch);
+    let interrupted = at.was_interrupted(&epoch);
+    let (servers, silent) = servers(&epoch, interrupted);
     let streams = streams(at, &epoch).map(|(streams, doubts)| {
         problems.extend(doubts);
         streams
@@ -80,6 +87,12 @@ pub(super) fn survey(index: usize, at: &EpochIndex) -> (EpochSurvey, Vec<Problem
         format: at.head.format.version.clone(),
         whole: epoch.whole,
         complete: epoch.whole && epoch.end.as_ref().is_some_and(|end| end.complete),
+        interrupted,
+        causes: epoch
+            .captures
+            .iter()
+            .filter_map(|one| Some((one.endpoint.clone(), one.cause()?)))
+            .collect(),
         frames,
         pages: at.is_archive().then_some(frames),
         stored,
@@ -99,6 +112,7 @@ pub(super) fn survey(index: usize, at: &EpochIndex) -> (EpochSurvey, Vec<Problem
 }
 
 /// Lines and endpoints that a newer collector recorded, and that this version does not know.
+/// Also the notes on gaps that no server is to blame for.
 fn unknown_parts(at: &EpochIndex, epoch: &Epoch) -> Vec<Problem> {
     let mut frames: BTreeMap<&Endpoint, usize> = BTreeMap::new();
     for frame in at.frames().iter().filter(|frame| !frame.endpoint.is_known()) {
@@ -112,7 +126,7 @@ fn unknown_parts(at: &EpochIndex, epoch: &Epoch) -> Vec<Problem> {
         ("endpoint_unknown", text)
     });
     let problem = |(kind, text)| Problem { epoch: Some(at.uuid.clone()), kind, text, where_: None };
-    unknown_lines(epoch).chain(endpoints).map(problem).collect()
+    unknown_lines(epoch).chain(endpoints).chain(noted_causes(epoch)).map(problem).collect()
 }
 
 /// Endpoints whose every request was restricted to a subject.

@@ -36,14 +36,15 @@ pub struct ClockSurvey {
 type Servers = BTreeMap<String, ServerSurvey>;
 
 /// The servers that answered, and those that were asked and did not.
-pub(super) fn servers(epoch: &Epoch) -> (Servers, Servers) {
+pub(super) fn servers(epoch: &Epoch, interrupted: bool) -> (Servers, Servers) {
     let mut servers = answering(epoch);
     let asked: BTreeSet<&str> =
         epoch.sightings.iter().map(|sighting| sighting.endpoint.as_str()).collect();
+    let missing = if interrupted { "interrupted" } else { "no_reply" };
     for survey in servers.values_mut() {
         for endpoint in &asked {
             // All servers are asked for the same endpoints.
-            survey.answers.entry((*endpoint).to_owned()).or_insert_with(|| "no_reply".to_owned());
+            survey.answers.entry((*endpoint).to_owned()).or_insert_with(|| missing.to_owned());
         }
     }
     let ids: BTreeMap<&str, &str> = epoch
@@ -59,6 +60,7 @@ pub(super) fn servers(epoch: &Epoch) -> (Servers, Servers) {
         let id = ids.get(target).copied().unwrap_or(target);
         let survey = match servers.get_mut(id) {
             Some(survey) => survey,
+            None if capture.cause().is_some() => continue,
             None => silent.entry(id.to_owned()).or_default(),
         };
         add_outcome(survey, capture.endpoint.as_str(), &capture.status);
@@ -115,7 +117,7 @@ fn clock(start_us: i64, sighting: &Sighting) -> Option<ClockSurvey> {
 /// be one missing page of several.
 fn add_outcome(survey: &mut ServerSurvey, endpoint: &str, status: &Status) {
     let replaces = match survey.answers.get(endpoint).map(String::as_str) {
-        None | Some("no_reply") => true,
+        None | Some("no_reply" | "interrupted") => true,
         Some("ok") => *status != Status::Ok,
         Some(known) => *status != Status::Ok && status.as_str() < known,
     };

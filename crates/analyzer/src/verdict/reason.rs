@@ -1,5 +1,7 @@
 //! Why a subject could not be judged, and what to do about it.
 
+use nats_hindsight_snapshot::lines::Cause;
+
 /// A reason for `unknown`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Reason {
@@ -69,6 +71,14 @@ pub enum Reason {
     EarlierError,
     /// The recording does not show as which users clients connect, or nothing tells them apart.
     UserHidden,
+    /// The collector was stopped before the end of the epoch.
+    Interrupted,
+    /// A request was not sent, because its reply could close a leaf connection.
+    LeafLimit,
+    /// The pages of JSZ repeat some accounts and lack others.
+    AccountsIncomplete,
+    /// A monitoring URL leads to several servers.
+    SharedUrl,
 }
 
 const SEE_USERS: &str = "record another epoch with this release of hindsight; for SERVER_007, first \
@@ -76,7 +86,7 @@ const SEE_USERS: &str = "record another epoch with this release of hindsight; fo
 
 impl Reason {
     /// All of them.
-    pub const ALL: [Self; 33] = [
+    pub const ALL: [Self; 37] = [
         Self::NotSeen,
         Self::OutOfOrder,
         Self::CheckFailed,
@@ -110,6 +120,10 @@ impl Reason {
         Self::JwtUnreadable,
         Self::EarlierError,
         Self::UserHidden,
+        Self::Interrupted,
+        Self::LeafLimit,
+        Self::AccountsIncomplete,
+        Self::SharedUrl,
     ];
 
     /// Stable name, as in the report.
@@ -148,6 +162,21 @@ impl Reason {
             Self::JwtUnreadable => "jwt_unreadable",
             Self::EarlierError => "earlier_error",
             Self::UserHidden => "user_hidden",
+            Self::Interrupted => "interrupted",
+            Self::LeafLimit => "leaf_limit",
+            Self::AccountsIncomplete => "accounts_incomplete",
+            Self::SharedUrl => "shared_url",
+        }
+    }
+
+    /// The reason for a gap that a capture explains.
+    pub(crate) const fn of_cause(cause: Cause) -> Option<Self> {
+        match cause {
+            Cause::LeafLimit | Cause::LeafClosed => Some(Self::LeafLimit),
+            Cause::AccountsRepeated => Some(Self::AccountsIncomplete),
+            Cause::SharedUrl => Some(Self::SharedUrl),
+            Cause::Restarted => Some(Self::Settling),
+            _ => None,
         }
     }
 
@@ -157,6 +186,7 @@ impl Reason {
     }
 
     /// The reason in one sentence. The names of the subjects that hide the answer may follow it.
+    #[expect(clippy::too_many_lines, reason = "one arm for each reason")]
     pub const fn text(self) -> &'static str {
         match self {
             Self::NotSeen => "no reply in this epoch says anything about it",
@@ -217,10 +247,22 @@ impl Reason {
                 "the server stopped looking at its health when it found something else to be wrong"
             }
             Self::UserHidden => "the recording does not show as which users clients connect",
+            Self::Interrupted => {
+                "the recording was interrupted before the collector had asked everything"
+            }
+            Self::LeafLimit => {
+                "the collector did not ask, because the reply could exceed max_payload and close a \
+                 leaf connection"
+            }
+            Self::AccountsIncomplete => {
+                "a server answered, but its pages of JSZ repeat some accounts and lack others"
+            }
+            Self::SharedUrl => "an --http URL leads to several servers",
         }
     }
 
     /// What to do about it.
+    #[expect(clippy::too_many_lines, reason = "one arm for each reason")]
     pub const fn cure(self) -> &'static str {
         match self {
             Self::NotSeen => "record the system again with the same connections",
@@ -243,6 +285,7 @@ impl Reason {
                 "record another epoch"
             }
             Self::UserHidden => SEE_USERS,
+            Self::AccountsIncomplete => "record another epoch with this release of hindsight",
             Self::HistoryShort => "record for longer",
             Self::NotAsked => {
                 "record with --profile standard or full, and a connection to the system account \
@@ -280,6 +323,13 @@ impl Reason {
             Self::ClockUntimed => "record with `hindsight collect`, which measures round trips",
             Self::JwtUnreadable => "look up the user where it was issued (`nsc describe user`)",
             Self::EarlierError => "look at what SERVER_001 and SERVER_014 say of it",
+            Self::Interrupted => "record another epoch, and let it run to its end",
+            Self::LeafLimit => {
+                "record that server with --http or a connection of its own, or raise max_payload"
+            }
+            Self::SharedUrl => {
+                "give the monitoring URL of each server with its own --http, or record with --server"
+            }
         }
     }
 }

@@ -9,6 +9,7 @@
 //! Parser and cache look only at the reply, so several threads run ahead with them. The store takes
 //! the results in the order of the lines.
 
+mod amend;
 mod cache;
 mod decoder;
 mod limits;
@@ -53,6 +54,10 @@ pub fn load(
     let (mut epoch, problems) =
         side_by_side.filter(|(epoch, _)| has_all_streams(epoch)).unwrap_or_else(|| read_on(1));
     epoch.end = known_end.cloned().or(epoch.end);
+    // The collector may have taken an answer for complete that `amend` finds a gap in.
+    if let Some(end) = &mut epoch.end {
+        end.complete &= epoch.captures.iter().all(|capture| capture.cause().is_none());
+    }
     epoch.read = index.endpoints().into_iter().filter(|endpoint| always(endpoint)).collect();
     epoch.whole = index.complete && problems.is_empty();
     epoch.digest.clone_from(&index.digest);

@@ -6,10 +6,12 @@ use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Limits, Line, Reply, UNTIMED};
 use smol_str::SmolStr;
 
+use super::amend::Amendments;
 use super::limits::{EpochLimits, Remark};
 use super::parse::{self, Content, NO_SERVER, ParsedReply, ServerReply};
 use crate::epoch::{
-    ConnzPage, Epoch, InstanceReply, Malformed, ServerIdentity, ServiceRecord, Sighting,
+    ConnectionRecord, ConnzPage, Epoch, GLOBAL_ACCOUNT, InstanceReply, Malformed, ServerIdentity,
+    ServiceRecord, Sighting,
 };
 use crate::intake::StreamCopies;
 use crate::rows::tables::{Account, stream};
@@ -22,6 +24,7 @@ const DEFAULT_PAGE: u64 = 1024;
 pub(super) struct Store<'a> {
     epoch: Epoch,
     limits: EpochLimits<'a>,
+    amendments: Amendments,
     /// Whether a check reads services. If none does, the expected services are not read either.
     with_services: bool,
     /// Whether anybody reads what is expected.
@@ -35,7 +38,8 @@ impl<'a> Store<'a> {
         wanted: &dyn Fn(&Endpoint) -> bool,
     ) -> Self {
         let with_services = Endpoint::VERBS.iter().any(wanted) || wanted(&Endpoint::CONNZ);
-        Self { epoch, limits: EpochLimits::new(limits), with_services, with_expected: true }
+        let (limits, amendments) = (EpochLimits::new(limits), Amendments::default());
+        Self { epoch, limits, amendments, with_services, with_expected: true }
     }
 
     /// Whether the epoch is over a limit, so that no further reply counts.
@@ -58,6 +62,7 @@ impl<'a> Store<'a> {
     /// The epoch, and remarks on its limits.
     pub(super) fn finish(mut self) -> (Epoch, Vec<Remark>) {
         let remarks = self.limits.finish(&mut self.epoch);
+        self.amendments.apply(&mut self.epoch);
         (self.epoch, remarks)
     }
 
@@ -117,6 +122,7 @@ impl<'a> Store<'a> {
                     return self.add_malformed(line, NO_SERVER);
                 }
                 let Some(id) = url.and_then(|url| self.server_at(url)) else { return };
+                self.amendments.add_assumed(&self.epoch, reply.rows.is_some());
                 server = Arc::new(ServerIdentity { id, ..ServerIdentity::clone(&server) });
             }
             self.epoch.sightings.push(Sighting {
@@ -139,6 +145,9 @@ impl<'a> Store<'a> {
                 table: *table,
                 data: Arc::clone(data),
             });
+        }
+        if line.endpoint == Endpoint::CONNZ && was_asked_with_auth(line) {
+            self.epoch.with_auth.insert(server.id.clone());
         }
         self.add_content(line, reply);
         if let Some(why) = &reply.unreadable {
@@ -178,7 +187,10 @@ impl<'a> Store<'a> {
                     owners.extend(cids.iter().map(|cid| (*cid, account.clone())));
                 }
             }
-            Content::Jsz { record, beyond } => {
+            Content::Jsz { record, beyond, accounts } => {
+                if let Some(page) = line.page().filter(|_| !record.filed) {
+                    self.amendments.add_page(&record.server.id, page.offset, accounts);
+                }
                 self.limits.add_streams(record.streams + beyond);
                 epoch.jsz.push(Arc::clone(record));
             }
@@ -230,5 +242,28 @@ fn requested_page(line: &Reply<'_>, page: &ConnzPage) -> ConnzPage {
     let account = filter.and_then(|filter| filter.account.as_deref()).or(line.account.as_deref());
     page.account = account.map(SmolStr::new);
     page.subject = filter.and_then(|filter| filter.subject.as_deref()).map(SmolStr::new);
+    let is_unnamed = |row: &ConnectionRecord| row.account.is_none();
+    if line.endpoint == Endpoint::CONNZ
+        && page.account.is_none()
+        && page.connections.iter().any(is_unnamed)
+        && was_asked_with_auth(line)
+    {
+        for row in Arc::make_mut(&mut page.connections) {
+            row.account.get_or_insert(SmolStr::new_static(GLOBAL_ACCOUNT));
+        }
+    }
     page
+}
+
+/// Whether connections were requested with `auth`. The collector always does that. Of a saved list
+/// of a whole server, the fields of its first rows show it.
+fn was_asked_with_auth(line: &Reply<'_>) -> bool {
+    const FIELDS: [&[u8]; 3] = [br#""authorized_user":"#, br#""name_tag":"#, br#""account":"#];
+    const FIRST_ROWS: usize = 16 << 10;
+    if line.rtt_us != UNTIMED {
+        return true;
+    }
+    let Some(body) = line.body.as_ref().filter(|_| line.filter().is_none()) else { return false };
+    let first = body.bytes().get(..FIRST_ROWS).unwrap_or(body.bytes());
+    FIELDS.iter().any(|field| memchr::memmem::find(first, field).is_some())
 }

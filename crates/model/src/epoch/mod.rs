@@ -70,6 +70,8 @@ pub struct Epoch {
     pub closed: Vec<ConnzPage>,
     /// Accounts of connections, from lists of single accounts.
     pub owners: Owners,
+    /// Servers whose open connections were requested with `auth`, by id.
+    pub(crate) with_auth: BTreeSet<SmolStr>,
     /// Replies of service instances to any verb.
     pub services: Vec<ServiceRecord>,
     /// Events that servers published, as far as checks read them.
@@ -83,6 +85,10 @@ pub struct Epoch {
     /// Lines of kinds that this version does not know, counted by kind.
     pub unknown_lines: BTreeMap<String, u64>,
 }
+
+/// The account of clients on a server without an `accounts` block. Lists that were requested with
+/// `auth` name every account but this one (`Connz` in `monitor.go`).
+pub(crate) const GLOBAL_ACCOUNT: &str = "$G";
 
 /// Accounts of connections, by server and then by connection id.
 pub type Owners = BTreeMap<SmolStr, BTreeMap<u64, SmolStr>>;
@@ -119,6 +125,7 @@ impl Epoch {
             connz: Vec::new(),
             closed: Vec::new(),
             owners: BTreeMap::new(),
+            with_auth: BTreeSet::new(),
             services: Vec::new(),
             events: Vec::new(),
             rows: Vec::new(),

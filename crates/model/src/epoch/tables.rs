@@ -145,7 +145,14 @@ impl<'a> Tables<'a> {
     /// single accounts.
     pub fn account_of(&self, server: &str, row: &Row<'_, Connection>) -> Option<SmolStr> {
         let listed = || self.owners()?.get(server)?.get(&row.get(open::ID).ok()?);
-        row.text(open::ACCOUNT).filter(|account| !account.is_empty()).or_else(listed).cloned()
+        let named = row.text(open::ACCOUNT).filter(|account| !account.is_empty()).or_else(listed);
+        named.cloned().or_else(|| self.implied_account(server).map(SmolStr::new_static))
+    }
+
+    /// The account of the open connections of a server whose rows name none: the global one, if the
+    /// server was asked for accounts.
+    pub fn implied_account(&self, server: &str) -> Option<&'static str> {
+        self.epoch.with_auth.contains(server).then_some(super::GLOBAL_ACCOUNT)
     }
 
     /// CONNZ of closed connections, if declared.

@@ -64,6 +64,12 @@ impl EpochIndex {
         matches!(self.origin, Origin::Archive(_))
     }
 
+    /// Whether the collector was stopped before the end of this epoch, once it is decoded. After a
+    /// second signal it does not even write the end.
+    pub fn was_interrupted(&self, epoch: &crate::epoch::Epoch) -> bool {
+        !self.is_archive() && epoch.end.as_ref().is_none_or(|end| end.interrupted)
+    }
+
     /// The frames of a snapshot, by number; none for an archive.
     pub fn frames(&self) -> &[FrameRef] {
         self.origin.frames()

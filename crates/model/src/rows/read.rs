@@ -1,6 +1,6 @@
 //! Reads the wanted columns of a reply in one pass, and skips everything else.
 
-use std::cell::Cell as Count;
+use std::cell::{Cell as Count, RefCell};
 use std::mem::{replace, take};
 use std::sync::Arc;
 
@@ -13,6 +13,7 @@ use super::cell::{Cell, Shape, Type};
 use super::column::TableKind;
 use super::data::RowData;
 use super::layout::{ABOVE, Layout, NEXT, Node, Rows, Wanted};
+use super::tables::stream::account;
 use super::texts;
 use crate::time;
 
@@ -35,11 +36,18 @@ pub(crate) struct Quota {
     pub(crate) skipped: Count<u64>,
     /// Rows of other lists. A reply with more of them is unreadable.
     rows: Count<u64>,
+    /// Ids of the accounts of JSZ that were read, whether or not their rows are kept.
+    pub(crate) accounts: RefCell<Vec<SmolStr>>,
 }
 
 impl Quota {
     pub(crate) const fn new(streams: u64, rows: u64) -> Self {
-        Self { streams: Count::new(streams), skipped: Count::new(0), rows: Count::new(rows) }
+        Self {
+            streams: Count::new(streams),
+            skipped: Count::new(0),
+            rows: Count::new(rows),
+            accounts: RefCell::new(Vec::new()),
+        }
     }
 }
 
@@ -217,6 +225,12 @@ impl<'a> Reader<'_, 'a> {
         self.slots.resize(end, 0);
         self.slots[start + ABOVE] = above;
         self.value(json, &rows.node, row)?;
+        if rows.table == TableKind::Accounts
+            && let Some(slot) = self.layout.slot(account::ID.declared())
+            && let Cell::Text(id) = &self.cells[self.slots[start + slot] as usize]
+        {
+            quota.accounts.borrow_mut().push(id.clone());
+        }
         // An account is wanted only for its streams, unless its usage is read.
         if rows.table == TableKind::Accounts
             && self.slots.len() == end

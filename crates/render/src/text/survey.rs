@@ -72,6 +72,7 @@ fn epochs(canvas: &mut Canvas, epochs: &[EpochSurvey]) {
 fn state(epoch: &EpochSurvey) -> &'static str {
     match (epoch.whole, epoch.complete) {
         (false, _) => "damaged",
+        (true, false) if epoch.interrupted => "interrupted",
         (true, false) => "partial",
         (true, true) => "complete",
     }

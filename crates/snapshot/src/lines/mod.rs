@@ -6,6 +6,7 @@
 //! has a default, except for the identity of an epoch, and fields are only ever added.
 
 mod capture;
+mod cause;
 mod ends;
 mod expects;
 mod reply;
@@ -14,6 +15,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 pub use capture::{AttemptLine, CaptureLine, GapLine, ListenedLine, Status};
+pub use cause::Cause;
 pub use ends::{
     AskedLine, CollectorLine, ConnectionLine, EndLine, EpochLine, FormatName, OutcomeLine, RunLine,
     Unparsed,

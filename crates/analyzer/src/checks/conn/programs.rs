@@ -46,9 +46,9 @@ pub(in crate::checks) struct Program {
 }
 
 impl Program {
-    fn of<C: Connections>(row: &Row<'_, C>) -> Self {
-        let text = |column| row.get(column).unwrap_or_default();
-        Self { account: text(C::ACCOUNT), name: text(C::NAME), ip: text(C::IP) }
+    fn of<C: Connections>(told: &Told<'_, C>) -> Self {
+        let text = |column| told.row.get(column).unwrap_or_default();
+        Self { account: told.account(), name: text(C::NAME), ip: text(C::IP) }
     }
 
     /// The account of its connections.
@@ -103,6 +103,16 @@ pub(in crate::checks) struct Told<'a, C> {
     pub(in crate::checks) server: &'a str,
     pub(in crate::checks) server_id: &'a str,
     pub(in crate::checks) bare: bool,
+    /// The account that a row without one belongs to, if that is known.
+    pub(in crate::checks) implied_account: Option<&'static str>,
+}
+
+impl<C: Connections> Told<'_, C> {
+    /// Its account; empty if it is unknown.
+    pub(in crate::checks) fn account(&self) -> SmolStr {
+        let named = self.row.get(C::ACCOUNT).ok().filter(|account| !account.is_empty());
+        named.or(self.implied_account.map(SmolStr::new_static)).unwrap_or_default()
+    }
 }
 
 impl<T: Ord + Copy> Programs<T> {
@@ -114,7 +124,7 @@ impl<T: Ord + Copy> Programs<T> {
     ) -> Self {
         let mut programs: BTreeMap<Program, (Vec<T>, T, Told<'a, C>)> = BTreeMap::new();
         for (told, value) in connections {
-            let program = Program::of(&told.row);
+            let program = Program::of(&told);
             match programs.get_mut(&program) {
                 None => drop(programs.insert(program, (vec![value], value, told))),
                 Some((all, worst, of)) => {

@@ -63,10 +63,16 @@ pub(in crate::checks) fn open_connections<T>(
             }
             Extent::Nothing => return None,
         }
-        let clients = clients.0.get(id)?.iter();
+        let (clients, implied_account) = (clients.0.get(id)?.iter(), view.implied_account(id));
         let clients = clients
             .filter_map(|(row, bare)| {
-                Some(Told { row: row.row()?, server: name, server_id: id, bare: *bare })
+                Some(Told {
+                    row: row.row()?,
+                    server: name,
+                    server_id: id,
+                    bare: *bare,
+                    implied_account,
+                })
             })
             .collect();
         Some(take(clients).map_err(|_| Reason::FieldUnseen))
@@ -146,6 +152,7 @@ fn clients<'a, P: Table, C: Connections>(
         server,
         server_id: page.server,
         bare: page.bare,
+        implied_account: None,
     };
     rows.filter(|(row, _)| is_client(row)).map(told).collect()
 }

@@ -172,9 +172,13 @@ pub(super) fn silent(view: &View<'_>) -> BTreeSet<Subject> {
     if told.is_empty() && !view.header().asked.endpoints.contains(&Endpoint::JSZ) {
         return BTreeSet::new();
     }
-    let quiet = census
-        .members()
-        .filter(|(id, server)| server.jetstream == Some(true) && !told.contains(id.as_str()));
+    // The reply of a server may also lack accounts, if its capture names a cause for that.
+    let cut = view.captures().filter(|one| one.endpoint == Endpoint::JSZ && one.cause().is_some());
+    let cut: BTreeSet<&str> = cut.filter_map(|capture| capture.target.as_deref()).collect();
+    let quiet = census.members().filter(|(id, server)| {
+        let is_cut = server.url.iter().chain([*id]).any(|target| cut.contains(target.as_str()));
+        server.jetstream == Some(true) && (is_cut || !told.contains(id.as_str()))
+    });
     let mut all: BTreeSet<Subject> = quiet.map(|(id, server)| seat_of(id, server)).collect();
     all.extend(silent_servers(view, &census));
     all

@@ -81,7 +81,7 @@ pub(super) fn observe(view: &View<'_>) -> Facts {
 /// The user of a connection. There is none on servers without users.
 fn login(told: &Told<'_, Connection>) -> Result<Option<(UserKey, Login)>, Reason> {
     let text = |column| told.row.get(column).map_err(|_| Reason::FieldUnseen);
-    let (account, user, jwt) = (text(open::ACCOUNT)?, text(open::USER)?, text(open::JWT)?);
+    let (account, user, jwt) = (told.account(), text(open::USER)?, text(open::JWT)?);
     if account.is_empty() {
         return Err(Reason::NotAsked);
     }

@@ -65,5 +65,7 @@ pub(crate) enum Content {
         record: Arc<JszRecord>,
         /// Streams that were counted and not read, because there are too many.
         beyond: u64,
+        /// Ids of all accounts on the page, including those without streams.
+        accounts: Vec<SmolStr>,
     },
 }

@@ -35,6 +35,7 @@ pub(super) fn parse(
         rows: Arc::clone(rows),
     };
     record.streams = record.rows().count() as u64;
-    let content = Content::Jsz { record: Arc::new(record), beyond: quota.skipped.get() };
+    let (beyond, accounts) = (quota.skipped.get(), quota.accounts.take());
+    let content = Content::Jsz { record: Arc::new(record), beyond, accounts };
     Ok(ServerReply { content, ..reply })
 }

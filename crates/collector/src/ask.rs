@@ -25,6 +25,8 @@ pub(crate) struct Request<'a> {
 /// An answer, decompressed.
 pub(crate) struct Answer {
     pub(crate) body: Bytes,
+    /// Its size as it was sent.
+    pub(crate) wire_bytes: u64,
     pub(crate) at: Instant,
     pub(crate) rtt_us: u64,
     pub(crate) permit: Option<OwnedSemaphorePermit>,
@@ -103,9 +105,10 @@ impl PendingRequest {
 
     fn receive(&mut self, arrival: Arrival) -> Received {
         match arrival {
-            Arrival::Message(message) => match unpack(message.payload, message.gzip) {
+            Arrival::Message(message) => match unpack(message.payload.clone(), message.gzip) {
                 Ok(body) => Received::Answer(Answer {
                     body,
+                    wire_bytes: message.payload.len() as u64,
                     at: message.at,
                     rtt_us: micros(self.at, message.at),
                     permit: Some(message.permit),

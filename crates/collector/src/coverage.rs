@@ -33,10 +33,12 @@ impl Coverage {
         {
             self.silent.insert(server.clone());
         }
-        if matches!(
+        let is_actionable = matches!(
             capture.status,
             Status::Denied | Status::Skipped | Status::NoResponders | Status::Malformed
-        ) && let Some(note) = &capture.note
+        );
+        if let Some(note) = &capture.note
+            && (is_actionable || capture.cause().is_some())
         {
             self.remark(note);
         }

@@ -100,6 +100,12 @@ impl HttpClient {
         Ok(Self { target: target.clone(), agent: config.into() })
     }
 
+    /// The same client without its open connection. A load balancer may choose another server only
+    /// for a new connection.
+    pub(crate) fn reconnected(&self) -> Self {
+        Self { target: self.target.clone(), agent: self.agent.config().clone().into() }
+    }
+
     /// Requests one path on a thread of its own.
     pub(crate) async fn get(&self, path: &str, timeout: Duration) -> Result<Bytes, HttpFailure> {
         let client = self.clone();

@@ -4,7 +4,8 @@
 //! services for the endpoints listed in `table`, `ask` sends one request and collects its answers,
 //! and `record` writes them to the snapshot as they were sent. The collector itself reads only a
 //! few fields (`peek`), to decide what to ask next and what the next epoch expects
-//! (`expectations`). Between epochs, `events` listens.
+//! (`expectations`). `leaf` keeps replies small enough for leaf connections. Between epochs,
+//! `events` listens.
 
 mod ask;
 mod connect;
@@ -15,8 +16,10 @@ mod epoch;
 mod events;
 mod expectations;
 mod http;
+mod leaf;
 mod peek;
 mod record;
+mod release;
 mod retention;
 mod run;
 mod schedule;

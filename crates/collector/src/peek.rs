@@ -2,6 +2,8 @@
 //!
 //! A reply that cannot be read here is recorded all the same.
 
+mod sizes;
+
 use std::borrow::Cow;
 
 use nats_hindsight_snapshot::wire::{
@@ -10,6 +12,11 @@ use nats_hindsight_snapshot::wire::{
 };
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
+
+pub(crate) use sizes::{
+    LeafSettings, Load, RowSizes, account_assets, account_subscriptions, closed_for_payload,
+    is_healthy, leaf_names, leaf_settings, lifetime, load, payload_limit, row_sizes,
+};
 
 /// The server that sent a reply.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{NAME, VERSION, file_name};
 use nats_hindsight_snapshot::lines::{
-    AskedLine, CollectorLine, EpochLine, ExpectsLine, FormatName, RunLine,
+    AskedLine, Cause, CollectorLine, EpochLine, ExpectsLine, FormatName, RunLine,
 };
 use uuid::Uuid;
 
@@ -20,6 +20,7 @@ use crate::connections::Connections;
 use crate::epoch::{ConnectionIdentity, Epoch, Observed};
 use crate::events::EpochPart;
 use crate::expectations::{self, ExpectationsError};
+use crate::leaf::ClosedLinks;
 use crate::record::{Clock, OutputError, Recorder, WriterTask};
 use crate::retention::{Latest, Removed, Retention};
 use crate::schedule::Schedule;
@@ -28,6 +29,9 @@ use crate::settings::Settings;
 use crate::stop::Stop;
 use crate::summary::{EpochSummary, Written, summarize};
 use crate::watch::Watch;
+
+/// Most gaps that one run warns of.
+const MAX_WARNINGS: usize = 100;
 
 /// Why a run failed.
 #[derive(Debug, thiserror::Error)]
@@ -73,6 +77,9 @@ struct Run<'a> {
     user_key: UserKey,
     connections: Connections,
     expects: ExpectsLine,
+    closed_links: ClosedLinks,
+    /// Notes that the user has been warned of.
+    warned: BTreeSet<String>,
     retention: Option<Retention>,
 }
 
@@ -108,6 +115,8 @@ async fn run_until_stopped(
         collector_id,
         connections,
         expects,
+        closed_links: expectations::closed_links(settings),
+        warned: BTreeSet::new(),
     };
     run.epochs().await
 }
@@ -199,8 +208,20 @@ impl Run<'_> {
             self.connections.accounts().into_iter().filter_map(|account| account.id).collect();
         let mut summary = summarize(written, &observed, &self.expects, &asked);
         summary.removed = self.apply_retention(&latest);
-        self.expects = next;
+        self.warn_of_gaps(&summary);
+        (self.expects, self.closed_links) = (next, observed.closed_links);
         Ok(Some(summary))
+    }
+
+    /// A run with a timer prints its notes only when it ends. Gaps that the user has to act on are
+    /// reported when they first appear.
+    fn warn_of_gaps(&mut self, summary: &EpochSummary) {
+        let notes = summary.coverage.remarks.iter().filter(|note| Cause::of_note(note).is_some());
+        for note in notes.filter(|_| self.settings.every.is_some()) {
+            if self.warned.len() < MAX_WARNINGS && self.warned.insert(note.clone()) {
+                self.watch.warn(note);
+            }
+        }
     }
 
     /// Deletes epochs that are older or larger than the settings allow.
@@ -247,7 +268,7 @@ impl Run<'_> {
             http: &self.settings.http,
             selection: &self.settings.selection,
             expects: &self.expects,
-            observed: RefCell::default(),
+            observed: RefCell::new(Observed::after(self.closed_links.clone())),
         };
         let interrupted = tokio::select! {
             () = self.collect(&epoch, identified) => false,

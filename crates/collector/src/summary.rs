@@ -9,6 +9,9 @@ use crate::coverage::Coverage;
 use crate::epoch::Observed;
 use crate::retention::Removed;
 
+const INTERRUPTED: &str = "the collector was interrupted before it had asked everything; what is \
+                           missing says nothing about servers or services";
+
 #[derive(Clone, Debug)]
 pub struct EpochSummary {
     /// Number of the epoch within the run, from 0.
@@ -57,7 +60,7 @@ pub(crate) struct Written {
 
 /// Combines what was observed and what was written.
 pub(crate) fn summarize(
-    written: Written,
+    mut written: Written,
     observed: &Observed,
     expects: &ExpectsLine,
     asked_accounts: &BTreeSet<String>,
@@ -70,6 +73,9 @@ pub(crate) fn summarize(
         .map(|key| &key.account)
         .filter(|id| !asked_accounts.contains(*id))
         .collect();
+    if written.end.interrupted {
+        written.coverage.remarks.insert(0, INTERRUPTED.to_owned());
+    }
     EpochSummary {
         sequence: written.sequence,
         complete: written.end.complete,

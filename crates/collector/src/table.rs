@@ -8,7 +8,10 @@ mod request;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::PageLine;
 
+use crate::release::sorts_first_page;
 use crate::scrub::Secretive;
+
+pub(crate) use request::with_options;
 
 /// Connections per page: the default of servers. Larger pages risk `max_pending`.
 pub(crate) const CONNECTIONS_PER_PAGE: u64 = 1024;
@@ -19,6 +22,9 @@ const CLOSED_PER_PAGE: u64 = 256;
 
 /// Accounts per page of JSZ. Each comes with all its streams and consumers, so pages are small.
 const ACCOUNTS_PER_PAGE: u64 = 32;
+
+/// A page of JSZ that holds all accounts.
+pub(crate) const ALL_ACCOUNTS: PageLine = PageLine { offset: 0, limit: 1 << 20 };
 
 /// How to ask servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -160,7 +166,7 @@ const IPQUEUESZ: EndpointSpec = EndpointSpec {
 
 /// Statistics of accounts, including unused ones: without them, a server that has no used account
 /// would not answer.
-const ACCOUNT_STATZ: EndpointSpec = EndpointSpec {
+pub(crate) const ACCOUNT_STATZ: EndpointSpec = EndpointSpec {
     endpoint: &Endpoint::ACCOUNT_STATZ,
     token: "STATZ",
     way: Way::BroadcastOnly,
@@ -309,6 +315,11 @@ impl EndpointSpec {
         self.token == CONNZ.token
     }
 
+    /// Whether each row lists the subjects of its connection.
+    pub(crate) fn lists_subscriptions(&self) -> bool {
+        self.options.contains(r#""subscriptions":true"#)
+    }
+
     /// Whether all pages are requested.
     pub(crate) fn asks_all_pages(&self) -> bool {
         matches!(self.paging, Paging::All(_))
@@ -320,6 +331,13 @@ impl EndpointSpec {
             Paging::None => None,
             Paging::All(limit) | Paging::First(limit) => Some(PageLine { offset, limit }),
         }
+    }
+
+    /// The first page to ask of a server. One that does not sort its first page of JSZ would repeat
+    /// some accounts on later pages and never list others, so it is asked for all at once.
+    pub(crate) fn first_page(&self, version: Option<&str>) -> Option<PageLine> {
+        let unsorted = self.token == JSZ.token && !sorts_first_page(version);
+        if unsorted { Some(ALL_ACCOUNTS) } else { self.page(0) }
     }
 
     /// The subject to reach one server on.

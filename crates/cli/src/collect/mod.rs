@@ -176,7 +176,7 @@ pub(crate) fn failed(error: &CollectError) -> ExitCode {
 
 fn finish(summary: &EpochSummary) -> u8 {
     print_error(&table::render(summary));
-    if !summary.reached() {
+    if !summary.reached() && !summary.interrupted {
         print_error("error: nothing answered; the snapshot contains the outcome of each request");
         FAILED
     } else if summary.complete {

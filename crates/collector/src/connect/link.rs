@@ -184,6 +184,11 @@ impl Link {
         self.inbox.is_denied()
     }
 
+    /// The `max_payload` of the server the connection is attached to.
+    pub(crate) fn max_payload(&self) -> u64 {
+        self.client.server_info().max_payload as u64
+    }
+
     /// Id of the server the connection is attached to.
     pub(crate) fn through(&self) -> String {
         self.client.server_info().server_id

@@ -8,7 +8,7 @@ mod probe;
 
 use std::collections::BTreeSet;
 
-use nats_hindsight_snapshot::lines::ConnectionLine;
+use nats_hindsight_snapshot::lines::{Cause, ConnectionLine};
 use tokio::runtime;
 
 use crate::connections::Connections;
@@ -73,7 +73,8 @@ async fn plan(settings: &Settings) -> Result<DryRun, CollectError> {
     for line in &mut lines {
         if let Some(note) = probe.dead_ports.get(&line.url) {
             line.state.clone_from(note);
-            problems.push(format!("cannot reach {}", line.url));
+            let unreachable = || format!("cannot reach {}", line.url);
+            problems.push(Cause::of_note(note).map_or_else(unreachable, |_| note.clone()));
         }
     }
     Ok(DryRun {

@@ -5,12 +5,14 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::join_all;
-use nats_hindsight_snapshot::lines::Status;
+use nats_hindsight_snapshot::lines::{Cause, Status};
 
 use crate::ask::{Attempt, Next, Request, WaitLimits, ask};
 use crate::connect::Link;
 use crate::connections::Connections;
+use crate::epoch::Process;
 use crate::http::{HttpClient, HttpTarget};
+use crate::leaf::{Attachment, LeafMap, estimate};
 use crate::peek::{self, ServerSize};
 use crate::record::Clock;
 use crate::settings::{Settings, Timing};
@@ -51,8 +53,10 @@ impl Probe {
         }
         for account in connections.accounts() {
             let subject = "$SRV.PING".to_owned();
+            let request =
+                Request { link: account.link, subject, body: Bytes::new(), compressed: false };
             let mut instances = 0;
-            replies(account.link, subject, Bytes::new(), timing, clock, |body| {
+            replies(&request, timing, clock, |body| {
                 instances += u64::from(peek::service_instance(body).is_some());
             })
             .await;
@@ -72,26 +76,46 @@ impl Probe {
     }
 
     async fn at_servers(&mut self, link: &Link, timing: &Timing, clock: &Clock) {
+        let (mut map, at) = (LeafMap::default(), Attachment::of(link));
         for spec in [&STATSZ, &VARZ, &ACCOUNTZ, &JSZ] {
-            // Without options, JSZ answers with totals.
-            let (subject, body) = (spec.broadcast(), Bytes::new());
-            let mut taken = Vec::new();
-            let attempt =
-                replies(link, subject, body, timing, clock, |body| taken.push(body.clone())).await;
-            for body in taken {
-                self.take(spec, &body);
-            }
-            if spec.token == STATSZ.token && attempt.line.status == Status::NoResponders {
-                self.problems.push(
-                    "no server answers this user, because it is not in the system account"
-                        .to_owned(),
-                );
+            let subjects = self.safe_subjects(spec, &map, &at);
+            let asked = subjects.into_iter().map(async |subject| {
+                let mut taken = Vec::new();
+                // Without options, JSZ answers with totals.
+                let request =
+                    Request { link, subject, body: Bytes::new(), compressed: spec.compressed };
+                let attempt =
+                    replies(&request, timing, clock, |body| taken.push(body.clone())).await;
+                (attempt, taken)
+            });
+            for (attempt, taken) in join_all(asked).await {
+                for body in taken {
+                    self.take(spec, &body, &mut map);
+                }
+                if spec.token == STATSZ.token && attempt.line.status == Status::NoResponders {
+                    self.problems.push(
+                        "no server answers this user, because it is not in the system account"
+                            .to_owned(),
+                    );
+                }
             }
         }
     }
 
-    fn take(&mut self, spec: &EndpointSpec, body: &[u8]) {
+    /// The broadcast, or if that could close a leaf connection, the subjects of the servers whose
+    /// reply fits.
+    fn safe_subjects(&self, spec: &EndpointSpec, map: &LeafMap, at: &Attachment) -> Vec<String> {
+        if spec.token == STATSZ.token || !map.is_exposed(at) {
+            return vec![spec.broadcast()];
+        }
+        let bytes = |id: &str| estimate::reply(spec.endpoint, false, &map.counts(id));
+        let fits = |id: &&String| map.limit(at, id).is_none_or(|limit| bytes(id) <= limit);
+        self.servers.keys().filter(fits).map(|id| spec.directed(id)).collect()
+    }
+
+    fn take(&mut self, spec: &EndpointSpec, body: &[u8], map: &mut LeafMap) {
         let Some((who, _)) = peek::envelope(body) else { return };
+        map.learn(&who, spec, body);
         let server = self.servers.entry(who.id).or_default();
         server.name = who.name;
         server.version = who.version.unwrap_or_default();
@@ -134,17 +158,14 @@ impl ProbedServer {
 
 /// Sends one request and passes each reply to `take`.
 async fn replies(
-    link: &Link,
-    subject: String,
-    body: Bytes,
+    request: &Request<'_>,
     timing: &Timing,
     clock: &Clock,
     mut take: impl FnMut(&Bytes),
 ) -> Attempt {
-    let request = Request { link, subject, body, compressed: false };
     let stall = timing.stall.min(timing.timeout);
     let limits = WaitLimits { total: timing.timeout, stall, after_all: stall };
-    ask(&request, clock, limits, async |answer| {
+    ask(request, clock, limits, async |answer| {
         take(&answer.body);
         Next::More
     })
@@ -155,7 +176,11 @@ async fn replies(
 async fn at_port(target: &HttpTarget, timeout: Duration) -> Result<(String, ProbedServer), String> {
     let client = HttpClient::new(target).map_err(|failure| failure.note)?;
     let body = client.get("/varz", timeout).await.map_err(|failure| failure.note)?;
-    let who = peek::bare_server(&body).ok_or("the reply is not from a NATS server")?;
+    let process = Process::of(&body).ok_or("the reply is not from a NATS server")?;
+    if process.shares(&client, false, timeout).await {
+        return Err(Cause::shared_url(&target.to_string()));
+    }
+    let who = process.server;
     let version = who.version.unwrap_or_default();
     let mut server = ProbedServer { name: who.name, version, ..ProbedServer::default() };
     server.take(&VARZ, &body);

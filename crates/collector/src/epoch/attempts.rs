@@ -50,6 +50,18 @@ impl Epoch<'_> {
         waits.map(|wait| only_answer(wait, &self.timing)).collect()
     }
 
+    /// The limits of a request that must not be repeated: as long as all attempts together.
+    pub(super) fn only_attempt(&self, spec: &EndpointSpec) -> WaitLimits {
+        let factor = if spec.way == Way::Heavy { HEAVY_FACTOR } else { 2 };
+        only_answer(self.timing.timeout * factor, &self.timing)
+    }
+
+    /// Limits for answers of known servers, some of which may be far away.
+    pub(super) fn patient(&self) -> WaitLimits {
+        let total = self.timing.timeout * 2;
+        WaitLimits { total, stall: total, ..self.broadcast() }
+    }
+
     /// Remembers how long a server took for an answer of its own. Huge answers do not count: they
     /// say nothing about the others.
     pub(super) fn note_duration(&self, spec: &EndpointSpec, server: &str, rtt_us: u64) {

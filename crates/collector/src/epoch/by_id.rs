@@ -67,6 +67,8 @@ impl Epoch<'_> {
     /// Instances that are known to exist and did not answer. An instance that answered nothing gets
     /// a PING; any other gets the request it did not answer.
     fn open_questions(&self, account: &AccountConnection<'_>) -> Vec<Question> {
+        let verbs: Vec<Verb> =
+            VERBS.into_iter().filter(|verb| self.may_ask(account, *verb)).collect();
         let observed = self.observed.borrow();
         let mut questions = Vec::new();
         let mut ask = |verb, service: &str, instance: &String| {
@@ -80,7 +82,7 @@ impl Epoch<'_> {
             observed_service.announced.iter().filter(|id| !alive.contains(id)).for_each(|id| {
                 ask(PING, &key.name, id);
             });
-            for verb in VERBS.into_iter().filter(|verb| self.selection.has(verb.endpoint)) {
+            for verb in verbs.iter().copied() {
                 let answered = observed_service.answered(verb.name);
                 let silent = alive.iter().filter(|id| !answered.is_some_and(|a| a.contains(**id)));
                 silent.for_each(|id| ask(verb, &key.name, id));

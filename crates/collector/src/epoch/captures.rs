@@ -1,6 +1,8 @@
 //! Captures record how each request went.
 
-use nats_hindsight_snapshot::lines::{CaptureLine, Status};
+use std::collections::BTreeSet;
+
+use nats_hindsight_snapshot::lines::{CaptureLine, Cause, Status};
 
 use crate::ask::Attempt;
 use crate::table::EndpointSpec;
@@ -60,4 +62,28 @@ pub(super) fn accounts_left_out(
         )),
         ..CaptureLine::default()
     })
+}
+
+/// Notices an account on two pages of JSZ. The order changed between them, so another account may
+/// be on neither.
+#[derive(Debug, Default)]
+pub(super) struct RepeatedAccounts {
+    seen: BTreeSet<String>,
+    repeated: bool,
+}
+
+impl RepeatedAccounts {
+    pub(super) fn add_page(&mut self, accounts: &[String]) {
+        for id in accounts.iter().filter(|id| !id.is_empty()) {
+            self.repeated |= !self.seen.insert(id.clone());
+        }
+    }
+
+    /// Makes a capture partial if an account came twice.
+    pub(super) fn mark(&self, capture: &mut CaptureLine) {
+        if self.repeated && capture.status == Status::Ok {
+            capture.status = Status::Partial;
+            capture.note = Some(Cause::accounts_repeated());
+        }
+    }
 }

@@ -81,6 +81,7 @@ impl Epoch<'_> {
         let mut observed = self.observed.borrow_mut();
         observed.server_answered(server);
         observed.answered_system.insert(server.id.clone());
+        observed.leafs.learn(server, spec, &answer.body);
         match spec.token {
             "ROUTEZ" => observed.peers_named(server, peek::peers(&answer.body)),
             "ACCOUNTZ" if spec.scope == Scope::Server => {

@@ -1,15 +1,18 @@
 //! One epoch: one pass over all servers, accounts and services.
 
 mod accounts;
+mod across;
 mod attempts;
 mod by_id;
 mod captures;
 mod confirm;
 mod discovery;
 mod identity;
+mod listing;
 mod observed;
 mod over_http;
 mod pages;
+mod port;
 mod servers;
 mod services;
 
@@ -30,6 +33,7 @@ use crate::settings::Timing;
 pub(crate) use captures::MAX_ACCOUNTS;
 pub(crate) use identity::{ConnectionIdentity, identify};
 pub(crate) use observed::{Observed, ServiceKey};
+pub(crate) use port::Process;
 pub(crate) use servers::FEW_ACCOUNTS;
 
 /// Filter for the connections of services: they subscribe below this prefix.
@@ -75,10 +79,12 @@ impl Epoch<'_> {
         let (asked, services_asked) = watch::channel(false);
         let (listed, connections_listed) = watch::channel(false);
         let services = async {
-            self.ask_services().await;
-            asked.send_replace(true);
-            self.list_own_connections().await;
-            wait(connections_listed).await;
+            let asking = async {
+                self.ask_services().await;
+                asked.send_replace(true);
+            };
+            futures::join!(asking, self.list_own_connections(&services_asked, &connections_listed));
+            wait(connections_listed.clone()).await;
             self.ask_by_id().await;
         };
         let servers = async {
@@ -98,21 +104,23 @@ impl Epoch<'_> {
 
     /// Records an answer as it arrived.
     async fn record(&self, answer: Answer, label: ReplyLabel<'_>) {
-        self.recorder
-            .reply(Reply {
-                endpoint: label.endpoint.clone(),
-                subject: label.subject.to_owned(),
-                source: label.source,
-                account: label.account.cloned(),
-                arrival_us: self.clock.us(answer.at),
-                rtt_us: answer.rtt_us,
-                page: label.page,
-                filter: label.filter.cloned(),
-                body: answer.body,
-                secretive: label.secretive,
-                permit: answer.permit,
-            })
-            .await;
+        self.recorder.reply(self.labelled(answer, label)).await;
+    }
+
+    fn labelled(&self, answer: Answer, label: ReplyLabel<'_>) -> Reply {
+        Reply {
+            endpoint: label.endpoint.clone(),
+            subject: label.subject.to_owned(),
+            source: label.source,
+            account: label.account.cloned(),
+            arrival_us: self.clock.us(answer.at),
+            rtt_us: answer.rtt_us,
+            page: label.page,
+            filter: label.filter.cloned(),
+            body: answer.body,
+            secretive: label.secretive,
+            permit: answer.permit,
+        }
     }
 
     /// Records how a request went.

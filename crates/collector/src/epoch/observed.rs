@@ -3,7 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use crate::leaf::{ClosedLinks, LeafMap};
 use crate::peek::{AnnouncedInstance, Server};
+
+/// The account of clients on a server without an `accounts` block.
+const GLOBAL_ACCOUNT: &str = "$G";
 
 /// A service of an account.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -61,9 +65,31 @@ pub(crate) struct Observed {
     /// Display names of accounts.
     pub(crate) account_names: BTreeMap<String, String>,
     pub(crate) services: BTreeMap<ServiceKey, ObservedService>,
+    /// Which servers are behind a leaf connection.
+    pub(crate) leafs: LeafMap,
+    /// Requests that closed a leaf connection, including those of earlier epochs.
+    pub(crate) closed_links: ClosedLinks,
+    /// Ids of servers whose leaf connection closed in this epoch.
+    pub(crate) cut_off: BTreeSet<String>,
 }
 
 impl Observed {
+    /// The start of an epoch, which knows only what it must not ask.
+    pub(crate) fn after(closed_links: ClosedLinks) -> Self {
+        Self { closed_links, ..Self::default() }
+    }
+
+    /// The name of a server, or its id if it has not answered.
+    pub(crate) fn name_of(&self, id: &str) -> String {
+        let name = self.answered.get(id).map(|server| server.name.as_str());
+        name.filter(|name| !name.is_empty()).unwrap_or(id).to_owned()
+    }
+
+    /// The version of a server that answered.
+    pub(crate) fn version_of(&self, id: &str) -> Option<String> {
+        self.answered.get(id)?.version.clone()
+    }
+
     /// Notes that a server answered.
     pub(crate) fn server_answered(&mut self, server: &Server) {
         self.answered.entry(server.id.clone()).or_insert_with(|| server.clone());
@@ -125,15 +151,16 @@ impl Observed {
     }
 
     /// Notes an instance that a connection of a server announces. `otherwise` is its account if the
-    /// reply does not contain one.
+    /// reply does not contain one. Lists are requested with `auth`, so servers name every account
+    /// but the global one.
     pub(crate) fn instance_announced(
         &mut self,
         server: &str,
         otherwise: Option<&str>,
         announced: AnnouncedInstance,
     ) {
-        let account = announced.account.or_else(|| otherwise.map(str::to_owned));
-        let Some(account) = account else { return };
+        let account =
+            announced.account.unwrap_or_else(|| otherwise.unwrap_or(GLOBAL_ACCOUNT).to_owned());
         if let Some(name) = announced.account_name {
             self.account_names.entry(account.clone()).or_insert(name);
         }

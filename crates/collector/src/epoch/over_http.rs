@@ -1,6 +1,5 @@
 //! Asks servers on their monitoring ports, for systems without a system account.
 
-use std::collections::BTreeSet;
 use std::time::Instant;
 
 use bytes::Bytes;
@@ -9,8 +8,9 @@ use nats_hindsight_snapshot::lines::{AttemptLine, CaptureLine, FilterLine, PageL
 use tokio::sync::{Semaphore, watch};
 
 use super::attempts::HEAVY_FACTOR;
-use super::captures::{MAX_ACCOUNTS, accounts_left_out};
+use super::captures::{MAX_ACCOUNTS, RepeatedAccounts, accounts_left_out};
 use super::pages::MAX_PAGES;
+use super::port::{Held, Port, Process};
 use super::{Epoch, ReplyLabel, wait};
 use crate::ask::Answer;
 use crate::http::{HttpClient, HttpFailure, HttpTarget};
@@ -18,21 +18,14 @@ use crate::peek::{self, Server};
 use crate::record::micros;
 use crate::table::{EndpointSpec, HTTP_ENDPOINTS, JSZ, Paging, RAFTZ, Scope, VARZ, Way};
 
-/// One monitoring port.
-struct Port<'p> {
-    client: HttpClient,
-    url: String,
-    /// The server behind it, known after VARZ.
-    server: Option<Server>,
-    /// One permit, shared by all ports, for requests with huge answers.
-    alone: &'p Semaphore,
-}
-
 /// One path of a port and its capture.
 struct Path {
     spec: &'static EndpointSpec,
     filter: Option<FilterLine>,
     capture: CaptureLine,
+    accounts: RepeatedAccounts,
+    /// Whether its reply is held back because it does not name its server.
+    is_held: bool,
 }
 
 impl Path {
@@ -47,7 +40,7 @@ impl Path {
             expected: (spec.paging == Paging::None).then_some(1),
             ..CaptureLine::default()
         };
-        Self { spec, filter, capture }
+        Self { spec, filter, capture, accounts: RepeatedAccounts::default(), is_held: false }
     }
 
     fn page(&self, page: Option<PageLine>) -> Option<String> {
@@ -79,15 +72,27 @@ impl Epoch<'_> {
                 return self.capture(capture).await;
             }
         };
-        let mut port = Port { client, url, server: None, alone };
+        let mut port = Port::new(client, url);
         for spec in self.selection.specs(HTTP_ENDPOINTS) {
             if spec.lists_connections() {
                 wait(services_asked.clone()).await;
             }
+            // One permit, shared by all ports, for requests with huge answers.
+            let _reservation = match spec.way {
+                Way::Heavy => alone.acquire().await.ok(),
+                _ => None,
+            };
+            port.client = port.client.reconnected();
             let status = self.ask_path_scope(spec, &mut port).await;
             // A port that does not answer the first request is not asked further.
             if spec.token == VARZ.token && !matches!(status, Status::Ok | Status::NotSupported) {
                 return self.skip_rest(&port.url).await;
+            }
+        }
+        for line in port.finish(self.timing.timeout).await {
+            match line {
+                Held::Reply(reply) => self.recorder.reply(*reply).await,
+                Held::Capture(capture) => self.capture(*capture).await,
             }
         }
     }
@@ -101,19 +106,19 @@ impl Epoch<'_> {
     }
 
     /// Requests everything an endpoint has: as a whole, or account by account.
-    async fn ask_path_scope(&self, spec: &'static EndpointSpec, port: &mut Port<'_>) -> Status {
+    async fn ask_path_scope(&self, spec: &'static EndpointSpec, port: &mut Port) -> Status {
         // Ports list the connections of all accounts at once. Without an account, RAFTZ returns the
         // groups of the system account.
         let whole =
             spec.scope == Scope::Server || spec.lists_connections() || spec.token == RAFTZ.token;
         let mut status = Status::Ok;
-        if whole {
+        if whole || port.changed.is_some() {
             status = self.ask_path(Path::new(spec, &port.url, None), port).await;
         }
         if spec.scope == Scope::Server || spec.lists_connections() || status != Status::Ok {
             return status;
         }
-        let server = port.server.as_ref().map(|server| server.id.clone()).unwrap_or_default();
+        let server = port.server().map(|server| server.id.clone()).unwrap_or_default();
         let accounts = self.accounts_for(spec, &server);
         let (number, path) = (accounts.len(), spec.url_path(None, None).unwrap_or_default());
         for account in accounts.into_iter().take(MAX_ACCOUNTS) {
@@ -125,49 +130,60 @@ impl Epoch<'_> {
         status
     }
 
-    async fn ask_path(&self, mut path: Path, port: &mut Port<'_>) -> Status {
-        let alone = port.alone;
-        let _reservation = match path.spec.way {
-            Way::Heavy => alone.acquire().await.ok(),
-            _ => None,
-        };
-        let mut cids = BTreeSet::new();
-        let mut page = path.spec.page(0);
+    async fn ask_path(&self, mut path: Path, port: &mut Port) -> Status {
+        let mut page =
+            path.spec.first_page(port.server().and_then(|server| server.version.as_deref()));
         for _ in 0..MAX_PAGES {
-            let rows = self.ask_http_page(&mut path, page, port).await;
-            let Some((count, page_cids)) = rows else { break };
-            cids.extend(page_cids);
-            if !path.spec.has_next_page(page, count) {
+            let Some(rows) = self.ask_http_page(&mut path, page, port).await else { break };
+            if !path.spec.has_next_page(page, rows) {
                 break;
             }
-            page = page.map(|page| PageLine { offset: page.offset + count, ..page });
+            page = page.map(|page| PageLine { offset: page.offset + rows, ..page });
+        }
+        path.accounts.mark(&mut path.capture);
+        if let Some(note) = &port.changed {
+            let is_begun = path.capture.received > 0;
+            path.capture.status = if is_begun { Status::Partial } else { Status::Skipped };
+            path.capture.note = Some(note.clone());
         }
         let status = path.capture.status.clone();
-        self.capture(path.capture).await;
+        if path.is_held {
+            port.held.push(Held::Capture(Box::new(path.capture)));
+        } else {
+            self.capture(path.capture).await;
+        }
         status
     }
 
-    /// Requests one page. Returns the number of rows and their ids; `None` if the page did not
-    /// arrive.
+    /// Requests one page. Returns the number of rows; `None` if the page did not arrive, or came
+    /// from another server.
     async fn ask_http_page(
         &self,
         path: &mut Path,
         page: Option<PageLine>,
-        port: &mut Port<'_>,
-    ) -> Option<(u64, Vec<u64>)> {
+        port: &mut Port,
+    ) -> Option<u64> {
         let spec = path.spec;
-        let subject = path.page(page)?;
+        let subject = path.page(page).filter(|_| port.changed.is_none())?;
         let timeout = self.timing.timeout * if spec.way == Way::Heavy { HEAVY_FACTOR } else { 1 };
         let sent = Instant::now();
         let got = port.client.get(&subject, timeout).await;
         let at = Instant::now();
         let body = self.record_attempt(got, sent, at, &mut path.capture)?;
-        let rows = self.learn_from_http(spec, &body, &mut port.server);
+        let sender = peek::bare_server(&body);
+        if let Some(sender) = &sender
+            && !port.accepts(&sender.id, self.timing.timeout).await
+        {
+            path.capture.received -= 1;
+            return None;
+        }
+        let rows = self.learn_from_http(path, &body, port);
         if rows.is_none() {
             path.capture.status = Status::Malformed;
             path.capture.note = Some("the reply is not from a NATS server".to_owned());
         }
-        let answer = Answer { body, at, rtt_us: micros(sent, at), permit: None };
+        let wire_bytes = body.len() as u64;
+        let answer = Answer { body, wire_bytes, at, rtt_us: micros(sent, at), permit: None };
         let label = ReplyLabel {
             endpoint: spec.endpoint,
             subject: &subject,
@@ -177,7 +193,12 @@ impl Epoch<'_> {
             filter: path.filter.as_ref(),
             secretive: spec.secretive,
         };
-        self.record(answer, label).await;
+        if sender.is_none() && port.process.is_some() {
+            port.held.push(Held::Reply(Box::new(self.labelled(answer, label))));
+            path.is_held = true;
+        } else {
+            self.record(answer, label).await;
+        }
         rows
     }
 
@@ -201,23 +222,18 @@ impl Epoch<'_> {
         got.map_err(|failure| capture.note = Some(failure.note)).ok()
     }
 
-    /// Notes what a reply says. `None` if it cannot be read.
-    fn learn_from_http(
-        &self,
-        spec: &EndpointSpec,
-        body: &[u8],
-        server: &mut Option<Server>,
-    ) -> Option<(u64, Vec<u64>)> {
-        let mut observed = self.observed.borrow_mut();
+    /// Notes what a reply says. Returns the number of rows; `None` if it cannot be read.
+    fn learn_from_http(&self, path: &mut Path, body: &[u8], port: &mut Port) -> Option<u64> {
+        let (spec, mut observed) = (path.spec, self.observed.borrow_mut());
         if spec.token == VARZ.token {
-            let found = peek::bare_server(body)?;
-            observed.server_answered(&found);
-            *server = Some(found);
-            return Some((0, Vec::new()));
+            let process = Process::of(body)?;
+            observed.server_answered(&process.server);
+            port.process = Some(process);
+            return Some(0);
         }
         // Without VARZ the sender is unknown. Its replies are recorded all the same.
         let unknown = Server::default();
-        let server = server.as_ref().unwrap_or(&unknown);
+        let server = port.server().unwrap_or(&unknown);
         match spec.token {
             "ROUTEZ" if !server.id.is_empty() => observed.peers_named(server, peek::peers(body)),
             "ACCOUNTZ" if spec.scope == Scope::Server => {
@@ -225,12 +241,13 @@ impl Epoch<'_> {
             }
             token if token == JSZ.token => {
                 let accounts = peek::jetstream_accounts(body)?;
-                return Some((observed.jetstream_named(&server.id, accounts), Vec::new()));
+                path.accounts.add_page(&accounts);
+                return Some(observed.jetstream_named(&server.id, accounts));
             }
             _ => {}
         }
         if !spec.lists_connections() {
-            return Some((0, Vec::new()));
+            return Some(0);
         }
         let page = peek::connections(body)?;
         if spec.asks_all_pages() && !server.id.is_empty() {
@@ -238,6 +255,6 @@ impl Epoch<'_> {
                 observed.instance_announced(&server.id, None, listed);
             }
         }
-        Some((page.rows, page.cids))
+        Some(page.rows)
     }
 }

@@ -1,101 +1,22 @@
 //! Asks one server for one endpoint, page by page.
 
-use std::collections::BTreeSet;
-
 use bytes::Bytes;
 use nats_hindsight_snapshot::lines::{CaptureLine, FilterLine, PageLine, Status};
+use serde_json::Value;
 
 use super::captures::add_attempt;
+use super::listing::Listing;
 use super::{Epoch, ReplyLabel};
 use crate::ask::{Answer, Next, Request, ask, ask_until};
 use crate::connect::Link;
-use crate::peek::{self, ConnectionPage};
-use crate::table::{EndpointSpec, JSZ, Paging, STATSZ, Way};
+use crate::peek;
+use crate::table::{ALL_ACCOUNTS, EndpointSpec, JSZ, STATSZ, Way};
 
 /// More pages than any server has. Ends the loop if a server sends full pages for ever.
 pub(super) const MAX_PAGES: usize = 4096;
 
 /// After a page that was too large, the next request asks for this fraction of it.
 const SMALLER: u64 = 8;
-
-/// The pages of one endpoint of one server.
-struct Listing<'l> {
-    link: &'l Link,
-    spec: &'static EndpointSpec,
-    server: &'l str,
-    filter: Option<FilterLine>,
-    capture: CaptureLine,
-    /// Ids of the rows so far, to notice duplicates.
-    cids: BTreeSet<u64>,
-    twice: u64,
-    /// Why the last reply could not be used.
-    unusable: Option<String>,
-}
-
-impl<'l> Listing<'l> {
-    fn new(
-        link: &'l Link,
-        spec: &'static EndpointSpec,
-        server: &'l str,
-        filter: Option<FilterLine>,
-    ) -> Self {
-        let capture = CaptureLine {
-            endpoint: spec.endpoint.clone(),
-            subject: spec.subject(server),
-            target: Some(server.to_owned()),
-            filter: filter.clone(),
-            expected: (spec.paging == Paging::None).then_some(1),
-            ..CaptureLine::default()
-        };
-        Self {
-            link,
-            spec,
-            server,
-            filter,
-            capture,
-            cids: BTreeSet::new(),
-            twice: 0,
-            unusable: None,
-        }
-    }
-
-    fn request(&self, page: Option<PageLine>) -> Request<'l> {
-        Request {
-            link: self.link,
-            subject: self.capture.subject.clone(),
-            body: self.spec.request(page, self.filter.as_ref()),
-            compressed: self.spec.compressed,
-        }
-    }
-
-    fn count(&mut self, page: &ConnectionPage) {
-        for cid in &page.cids {
-            self.twice += u64::from(!self.cids.insert(*cid));
-        }
-    }
-
-    /// Sets the status after the last attempt for a page.
-    fn close_page(&mut self, before: u64) {
-        let ok = self.capture.status == Status::Ok;
-        if let (true, Some(why)) = (ok, self.unusable.take()) {
-            self.capture.status = Status::Malformed;
-            self.capture.note = Some(why);
-        } else if !ok && before > 0 {
-            self.capture.note =
-                Some(format!("page {} is missing: {}", before + 1, self.capture.status));
-            self.capture.status = Status::Partial;
-        }
-    }
-
-    fn into_capture(mut self) -> CaptureLine {
-        if self.twice > 0 && self.capture.note.is_none() {
-            let note =
-                format!("{} rows appeared twice: connections changed between pages", self.twice);
-            self.capture.note = Some(note);
-        }
-        self.capture
-    }
-}
 
 impl Epoch<'_> {
     /// Requests all pages of one endpoint from one server.
@@ -117,9 +38,15 @@ impl Epoch<'_> {
             listing.capture.note = Some("not asked: the server has stopped answering".to_owned());
             return self.capture(listing.capture).await;
         }
-        self.ask_pages(&mut listing).await;
+        if let Some(limit) = self.leaf_limit(link, server) {
+            listing.crosses_leaf = true;
+            self.ask_across(&mut listing, limit).await;
+        } else {
+            self.ask_pages(&mut listing).await;
+        }
         let mut capture = listing.into_capture();
-        if matches!(capture.status, Status::Timeout | Status::Partial) {
+        if matches!(capture.status, Status::Timeout | Status::Partial) && capture.cause().is_none()
+        {
             self.observed.borrow_mut().stalled.insert(server.to_owned());
         }
         if capture.status == Status::NoResponders {
@@ -128,11 +55,24 @@ impl Epoch<'_> {
         self.capture(capture).await;
     }
 
-    async fn ask_pages(&self, listing: &mut Listing<'_>) {
-        let mut page = listing.spec.page(0);
+    pub(super) async fn ask_pages(&self, listing: &mut Listing<'_>) {
+        let version = self.observed.borrow().version_of(listing.server);
+        self.ask_pages_from(listing, listing.spec.first_page(version.as_deref())).await;
+    }
+
+    pub(super) async fn ask_pages_from(
+        &self,
+        listing: &mut Listing<'_>,
+        mut page: Option<PageLine>,
+    ) {
         for _ in 0..MAX_PAGES {
-            let rows = self.ask_page(listing, page).await;
+            let rows = self.ask_page(listing, page, &Value::Null).await;
             page = match (&listing.capture.status, page) {
+                // Smaller pages of such a server would not be in one order.
+                (Status::TooLarge, Some(ALL_ACCOUNTS)) => {
+                    self.ask_each_account(listing, |_, _| true).await;
+                    break;
+                }
                 (Status::TooLarge, Some(PageLine { offset, limit })) if limit > 1 => {
                     Some(PageLine { offset, limit: (limit / SMALLER).max(1) })
                 }
@@ -147,14 +87,29 @@ impl Epoch<'_> {
     }
 
     /// Requests one page, several times if necessary. Returns the number of rows.
-    async fn ask_page(&self, listing: &mut Listing<'_>, page: Option<PageLine>) -> u64 {
+    pub(super) async fn ask_page(
+        &self,
+        listing: &mut Listing<'_>,
+        page: Option<PageLine>,
+        options: &Value,
+    ) -> u64 {
         let (link, spec, server) = (listing.link, listing.spec, listing.server);
-        let request = listing.request(page);
+        let request = listing.request(page, options);
         let before = listing.capture.received;
         let mut rows = 0;
-        for limits in self.attempts(spec, server) {
+        let attempts = if listing.crosses_leaf {
+            vec![self.only_attempt(spec)]
+        } else {
+            self.attempts(spec, server)
+        };
+        for limits in attempts {
             let lost = self.answer_is_lost(link, spec, server);
             let attempt = ask_until(lost, &request, &self.clock, limits, async |answer| {
+                let is_own = || peek::envelope(&answer.body).is_some_and(|(by, _)| by.id == server);
+                if listing.is_broadcast() && !is_own() {
+                    return Next::Foreign;
+                }
+                listing.wire_bytes = answer.wire_bytes;
                 link.note_answer_size(spec, answer.body.len());
                 self.note_duration(spec, server, answer.rtt_us);
                 rows = self.take_page(answer, listing, page).await;
@@ -180,7 +135,9 @@ impl Epoch<'_> {
         let spec = listing.spec;
         let mut rows = 0;
         let source = if let Some((server, error)) = peek::envelope(&answer.body) {
-            self.learn_from(&server, spec, &answer);
+            if listing.capture.account.is_none() {
+                self.learn_from(&server, spec, &answer);
+            }
             listing.unusable = error;
             if page.is_some() {
                 rows = self.take_connections(&answer, listing, &server.id);
@@ -194,7 +151,7 @@ impl Epoch<'_> {
             endpoint: spec.endpoint,
             subject: &listing.capture.subject,
             source: Some(source),
-            account: None,
+            account: listing.capture.account.as_ref(),
             page,
             filter: listing.filter.as_ref(),
             secretive: spec.secretive,
@@ -229,6 +186,7 @@ impl Epoch<'_> {
             listing.unusable.get_or_insert_with(|| "the list cannot be read".to_owned());
             return 0;
         };
+        listing.accounts.add_page(&accounts);
         self.observed.borrow_mut().jetstream_named(server, accounts)
     }
 

@@ -12,7 +12,9 @@ use super::{Epoch, SERVICES, wait};
 use crate::ask::{Attempt, Next, Request, ask};
 use crate::connect::Link;
 use crate::peek;
-use crate::table::{CLOSED_OF_ALL, EndpointSpec, RAFTZ, ROUTEZ, SERVER_ENDPOINTS, Scope, Way};
+use crate::table::{
+    CLOSED_OF_ALL, EndpointSpec, RAFTZ, ROUTEZ, SERVER_ENDPOINTS, Scope, VARZ, Way,
+};
 
 /// Up to this many accounts, connections are requested per account, because only then can the
 /// server return those of services alone. With more accounts, one request for all connections is
@@ -25,6 +27,9 @@ const ANSWERS_AT_ONCE: usize = 4_096;
 
 /// Number of broadcasts to endpoints that have no subject for a single server.
 const ROUNDS: usize = 2;
+
+/// The servers that need not be asked again, for each endpoint with a small answer.
+pub(super) type Answered = Vec<(&'static EndpointSpec, BTreeSet<String>)>;
 
 /// Which servers to ask for small answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,9 +50,14 @@ impl Epoch<'_> {
     ) {
         let Some(link) = self.system else { return };
         let found = self.discover(link).await;
+        // Without VARZ, a server that has not answered could be behind a leaf connection.
+        let has_varz = self.is_exposed(link);
+        if has_varz {
+            self.ask_limits(link, &found).await;
+        }
         let (asked, all_asked) = watch::channel(false);
         let answering = async {
-            let answered = self.ask_at_once(link, &found, Asking::All).await;
+            let answered = self.ask_small(link, &found, Asking::All, has_varz).await;
             asked.send_replace(true);
             self.ask_one_by_one(link, &found, &answered, services_asked.clone()).await;
             listed.send_replace(true);
@@ -60,11 +70,29 @@ impl Epoch<'_> {
             wait(all_asked).await;
             let late = self.ask_missing(link, self.missing(&found)).await;
             self.ask_each(link, &ROUTEZ, &late).await;
-            let answered = self.ask_at_once(link, &late, Asking::Few).await;
+            let answered = self.ask_small(link, &late, Asking::Few, false).await;
             self.ask_one_by_one(link, &late, &answered, services_asked.clone()).await;
             self.ask_heavy(link, &late).await;
         };
         futures::join!(answering, missing);
+    }
+
+    /// Asks for the endpoints with small answers, with broadcasts unless they could close a leaf
+    /// connection.
+    async fn ask_small(
+        &self,
+        link: &Link,
+        servers: &BTreeSet<String>,
+        asking: Asking,
+        has_varz: bool,
+    ) -> Answered {
+        if !self.is_exposed(link) {
+            return self.ask_at_once(link, servers, asking, has_varz).await;
+        }
+        if !has_varz {
+            self.ask_each(link, &VARZ, servers).await;
+        }
+        self.ask_exposed(link, servers).await
     }
 
     /// Asks all servers for the endpoints with small answers. Returns which servers answered each
@@ -74,9 +102,12 @@ impl Epoch<'_> {
         link: &Link,
         servers: &BTreeSet<String>,
         asking: Asking,
-    ) -> Vec<(&'static EndpointSpec, BTreeSet<String>)> {
-        let at_once =
-            |spec: &&EndpointSpec| matches!(spec.way, Way::Broadcast | Way::BroadcastOnly);
+        has_varz: bool,
+    ) -> Answered {
+        let at_once = |spec: &&EndpointSpec| {
+            matches!(spec.way, Way::Broadcast | Way::BroadcastOnly)
+                && !(has_varz && spec.token == VARZ.token)
+        };
         let specs = self.selection.specs(SERVER_ENDPOINTS).filter(at_once);
         let asked = specs.map(async |spec| {
             // A broadcast would make all other servers answer again.
@@ -119,7 +150,12 @@ impl Epoch<'_> {
         .await;
     }
 
-    async fn ask_each(&self, link: &Link, spec: &'static EndpointSpec, servers: &BTreeSet<String>) {
+    pub(super) async fn ask_each(
+        &self,
+        link: &Link,
+        spec: &'static EndpointSpec,
+        servers: &BTreeSet<String>,
+    ) {
         join_all(servers.iter().map(|server| self.ask_server(link, spec, server, None))).await;
     }
 
@@ -191,7 +227,7 @@ impl Epoch<'_> {
 
     /// Sends a broadcast, and repeats it for endpoints without a subject for a single server.
     /// Returns the ids of the servers that answered.
-    async fn ask_all(
+    pub(super) async fn ask_all(
         &self,
         link: &Link,
         spec: &'static EndpointSpec,
@@ -201,7 +237,8 @@ impl Epoch<'_> {
         let first = self.ask_round(link, spec, servers, &mut answered, false).await;
         let mut capture = broadcast_capture(spec, first);
         for _ in 1..ROUNDS {
-            if spec.way != Way::BroadcastOnly || answered.is_superset(servers) {
+            let may_repeat = spec.way == Way::BroadcastOnly && !self.is_exposed(link);
+            if !may_repeat || answered.is_superset(servers) {
                 break;
             }
             add_attempt(

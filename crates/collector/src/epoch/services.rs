@@ -1,6 +1,7 @@
 //! Asks the services of all accounts that have a connection.
 
 use std::collections::BTreeSet;
+use std::time::Instant;
 
 use bytes::Bytes;
 use futures::future::join_all;
@@ -42,7 +43,9 @@ impl Epoch<'_> {
         join_all(self.accounts.iter().map(|account| async {
             let verbs = VERBS.into_iter().filter(|verb| self.selection.has(verb.endpoint));
             let asked = verbs.map(|verb| self.ask_all_services(account, verb));
+            let since_us = self.clock.us(Instant::now());
             let statuses = join_all(asked).await;
+            self.check_service_replies(account, since_us).await;
             // A user without permission for the broadcast may still be allowed to ask services by
             // name.
             if statuses.iter().all(|status| *status == Status::Skipped) {
@@ -51,6 +54,12 @@ impl Epoch<'_> {
             self.confirm_absences(account).await;
         }))
         .await;
+    }
+
+    /// Whether a request is selected and has not closed a leaf connection.
+    pub(super) fn may_ask(&self, account: &AccountConnection<'_>, verb: Verb) -> bool {
+        self.selection.has(verb.endpoint)
+            && !self.must_not_ask(&mut broadcast_to_services(account, verb))
     }
 
     /// Ids of the instances that this account had in the previous epoch.
@@ -64,6 +73,11 @@ impl Epoch<'_> {
     }
 
     async fn ask_all_services(&self, account: &AccountConnection<'_>, verb: Verb) -> Status {
+        let mut capture = broadcast_to_services(account, verb);
+        if self.must_not_ask(&mut capture) {
+            self.capture(capture).await;
+            return Status::Skipped;
+        }
         let subject = verb.subject(None, None);
         let mut expected = self.remembered(account);
         let remembered = !expected.is_empty();
@@ -78,7 +92,6 @@ impl Epoch<'_> {
         })
         .await;
         let status = attempt.line.status.clone();
-        let mut capture = service_capture(account, verb, subject);
         add_attempt(&mut capture, attempt);
         self.capture(capture).await;
         status
@@ -132,4 +145,10 @@ pub(super) fn service_capture(
         account: account.id.clone(),
         ..CaptureLine::default()
     }
+}
+
+/// The capture of a request to all services of an account, before it is sent.
+pub(super) fn broadcast_to_services(account: &AccountConnection<'_>, verb: Verb) -> CaptureLine {
+    let through = Some(account.link.through());
+    CaptureLine { through, ..service_capture(account, verb, verb.subject(None, None)) }
 }

@@ -16,7 +16,7 @@ use crate::record::Output;
 use crate::settings::Settings;
 
 /// Most files to try, newest first. Damaged ones are skipped.
-const TRIED: usize = 20;
+pub(super) const TRIED: usize = 20;
 
 /// Why the snapshot given with `--expect-from` cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -74,7 +74,7 @@ fn from_folder(folder: &Path, system: &str) -> Option<ExpectsLine> {
 }
 
 /// File names that could belong to this system. The header decides.
-fn candidates(folder: &Path, system: &str) -> Vec<String> {
+pub(super) fn candidates(folder: &Path, system: &str) -> Vec<String> {
     let prefix = name_prefix(system);
     let Ok(entries) = fs::read_dir(folder) else { return Vec::new() };
     entries
@@ -111,24 +111,34 @@ fn newest_epoch(path: &Path, system: Option<&str>) -> io::Result<Option<StoredEx
 }
 
 fn expects_in(file: &File, at: &FrameAt, limits: &Limits) -> io::Result<Option<ExpectsLine>> {
+    let mut expects = None;
+    each_line(file, at, limits, |line| match line {
+        Line::Epoch(epoch) => expects = epoch.expects.parse().ok().or(expects.take()),
+        Line::End(end) => expects = end.parse_all().ok().map(|end| end.remember).or(expects.take()),
+        _ => {}
+    })?;
+    Ok(expects)
+}
+
+/// Passes on the lines of a frame; none if it is damaged.
+pub(super) fn each_line(
+    file: &File,
+    at: &FrameAt,
+    limits: &Limits,
+    take: impl FnMut(Line<'_>),
+) -> io::Result<()> {
     let mut stored = vec![0; usize::try_from(at.stored).unwrap_or(0)];
     let mut read = 0;
     while read < stored.len() {
         let count = ReadAt::read_at(file, at.offset + read as u64, &mut stored[read..])?;
         if count == 0 {
-            return Ok(None);
+            return Ok(());
         }
         read += count;
     }
     let mut scratch = Scratch::default();
-    let Ok(frame) = read_frame(&stored, limits, &mut scratch) else { return Ok(None) };
-    let mut expects = None;
-    for line in frame.lines() {
-        match line {
-            Line::Epoch(epoch) => expects = epoch.expects.parse().ok().or(expects),
-            Line::End(end) => expects = end.parse_all().ok().map(|end| end.remember).or(expects),
-            _ => {}
-        }
+    if let Ok(frame) = read_frame(&stored, limits, &mut scratch) {
+        frame.lines().for_each(take);
     }
-    Ok(expects)
+    Ok(())
 }

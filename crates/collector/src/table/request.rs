@@ -4,6 +4,7 @@ use std::fmt::Write;
 
 use bytes::Bytes;
 use nats_hindsight_snapshot::lines::{FilterLine, PageLine};
+use serde_json::{Map, Value};
 
 use super::{EndpointSpec, Scope};
 
@@ -51,6 +52,14 @@ impl EndpointSpec {
     }
 }
 
+/// The body of a request with more options, which replace those of the same name.
+pub(crate) fn with_options(body: &Bytes, options: &Value) -> Bytes {
+    let Some(options) = options.as_object() else { return body.clone() };
+    let mut all: Map<String, Value> = serde_json::from_slice(body).unwrap_or_default();
+    all.extend(options.clone());
+    Value::Object(all).to_string().into()
+}
+
 /// Account names can contain almost any character.
 fn percent_encode(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
@@ -76,7 +85,7 @@ mod tests {
     #[test]
     fn requests_are_json_for_any_account_name() {
         let body = CONNZ.request(CONNZ.page(1024), Some(&filter("a\"b")));
-        let value: serde_json::Value = serde_json::from_slice(&body).unwrap_or_default();
+        let value: Value = serde_json::from_slice(&body).unwrap_or_default();
         assert_eq!(
             value,
             serde_json::json!({"auth": true, "subscriptions": true, "limit": 1024, "offset": 1024,
@@ -91,7 +100,7 @@ mod tests {
         for spec in SERVER_ENDPOINTS.iter().chain(HTTP_ENDPOINTS) {
             let body = spec.request(spec.page(0), Some(&filter("A")));
             assert!(
-                body.is_empty() || serde_json::from_slice::<serde_json::Value>(&body).is_ok(),
+                body.is_empty() || serde_json::from_slice::<Value>(&body).is_ok(),
                 "{}",
                 spec.token
             );

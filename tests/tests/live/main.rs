@@ -6,6 +6,7 @@
 mod browser;
 mod collect_live;
 mod deploying;
+mod epochs;
 mod exported;
 mod faults;
 mod hostile_names;

@@ -8,7 +8,7 @@ mod growth;
 mod links;
 mod mid_epoch;
 mod own_server;
-mod process;
+pub(crate) mod process;
 mod slow;
 
 use std::panic::resume_unwind;

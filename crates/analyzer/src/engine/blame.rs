@@ -104,6 +104,10 @@ impl Blame {
         if !self.interrupted && self.gaps.is_empty() {
             return;
         }
+        if self.has_shared_url() {
+            // Each epoch shows another server of the cluster, and none of its routes.
+            judgement.problems.retain(|(kind, _)| *kind != "unconnected_clusters");
+        }
         let is_planned =
             required.iter().all(|any| any.iter().any(|one| self.planned.contains(one)));
         let corrected = |reason: Reason, about: Option<&Subject>| {
@@ -130,6 +134,10 @@ impl Blame {
         judgement.others = judgement.others.map(|reason| corrected(reason, None));
     }
 
+    fn has_shared_url(&self) -> bool {
+        self.gaps.iter().any(|gap| gap.reason == Some(Reason::SharedUrl))
+    }
+
     /// The true reason, if it is not the one that a check gives about a subject.
     fn cause(&self, given: Reason, about: Option<&Subject>, reads: Endpoints) -> Option<Reason> {
         let name = match about {
@@ -147,7 +155,7 @@ impl Blame {
                 return Some(Reason::Interrupted);
             }
             // The servers behind such a URL answer by turns, so the gap concerns all of them.
-            if self.gaps.iter().any(|gap| gap.reason == Some(Reason::SharedUrl)) {
+            if self.has_shared_url() {
                 return Some(Reason::SharedUrl);
             }
         }

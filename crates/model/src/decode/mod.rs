@@ -74,7 +74,9 @@ fn has_all_streams(epoch: &Epoch) -> bool {
 /// Reads the replies of the wanted endpoints, without the header and the end of the epoch.
 pub fn replies(index: &EpochIndex, wanted: &dyn Fn(&Endpoint) -> bool) -> Epoch {
     let epoch = Epoch::empty(index.head.clone().with_expects(Arc::default()));
-    let store = Store::new(epoch, index.limits(), wanted);
+    let mut store = Store::new(epoch, index.limits(), wanted);
+    // All servers behind one URL belong to the same system, so each of their ids helps to find it.
+    store.amendments = None;
     read(index, wanted, store, (&DecodeCache::default().for_epochs(1), 1)).0
 }
 

@@ -24,7 +24,8 @@ const DEFAULT_PAGE: u64 = 1024;
 pub(super) struct Store<'a> {
     epoch: Epoch,
     limits: EpochLimits<'a>,
-    amendments: Amendments,
+    /// `None` if the replies are wanted as they were recorded.
+    pub(super) amendments: Option<Amendments>,
     /// Whether a check reads services. If none does, the expected services are not read either.
     with_services: bool,
     /// Whether anybody reads what is expected.
@@ -38,7 +39,7 @@ impl<'a> Store<'a> {
         wanted: &dyn Fn(&Endpoint) -> bool,
     ) -> Self {
         let with_services = Endpoint::VERBS.iter().any(wanted) || wanted(&Endpoint::CONNZ);
-        let (limits, amendments) = (EpochLimits::new(limits), Amendments::default());
+        let (limits, amendments) = (EpochLimits::new(limits), Some(Amendments::default()));
         Self { epoch, limits, amendments, with_services, with_expected: true }
     }
 
@@ -62,7 +63,9 @@ impl<'a> Store<'a> {
     /// The epoch, and remarks on its limits.
     pub(super) fn finish(mut self) -> (Epoch, Vec<Remark>) {
         let remarks = self.limits.finish(&mut self.epoch);
-        self.amendments.apply(&mut self.epoch);
+        if let Some(amendments) = self.amendments {
+            amendments.apply(&mut self.epoch);
+        }
         (self.epoch, remarks)
     }
 
@@ -122,7 +125,9 @@ impl<'a> Store<'a> {
                     return self.add_malformed(line, NO_SERVER);
                 }
                 let Some(id) = url.and_then(|url| self.server_at(url)) else { return };
-                self.amendments.add_assumed(&self.epoch, reply.rows.is_some());
+                if let Some(amendments) = &mut self.amendments {
+                    amendments.add_assumed(&self.epoch, reply.rows.is_some());
+                }
                 server = Arc::new(ServerIdentity { id, ..ServerIdentity::clone(&server) });
             }
             self.epoch.sightings.push(Sighting {
@@ -188,8 +193,10 @@ impl<'a> Store<'a> {
                 }
             }
             Content::Jsz { record, beyond, accounts } => {
-                if let Some(page) = line.page().filter(|_| !record.filed) {
-                    self.amendments.add_page(&record.server.id, page.offset, accounts);
+                if let Some(page) = line.page().filter(|_| !record.filed)
+                    && let Some(amendments) = &mut self.amendments
+                {
+                    amendments.add_page(&record.server.id, page.offset, accounts);
                 }
                 self.limits.add_streams(record.streams + beyond);
                 epoch.jsz.push(Arc::clone(record));

@@ -50,7 +50,8 @@ fn a_load_balancer_is_recognised() -> Any<()> {
         }
         assert!(servers(&recorder)?.iter().all(|name| NAMES.contains(&name.as_str())));
         assert!(Report::of(&recorder)?.total("SERVER_007", "subjects") <= Some(3));
-        assert!(read(&recorder, &["analyze"])?.contains(SEVERAL));
+        let text = read(&recorder, &["analyze", "--full"])?;
+        assert!(text.contains(SEVERAL) && !text.contains("unconnected clusters"), "{text}");
         assert_nobody_is_blamed(&recorder)?;
         let plan = Recorder::bare(&["--dry-run", "--http", &proxy.url])?.output()?;
         assert!(String::from_utf8(plan.stdout)?.contains(SEVERAL));

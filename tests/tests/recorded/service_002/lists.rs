@@ -50,24 +50,17 @@ fn a_server_without_a_list_is_named() {
 }
 
 #[test]
-fn a_row_of_this_service_without_an_account_leaves_it_unknown() {
+fn a_row_without_an_account_is_of_the_global_account() {
     let stock = minutes(2).each(|epoch| {
         epoch.without_verbs();
         epoch.unfilter_connections();
     });
-    // Connections list orders, but no reply says in which account.
-    let doubtful = stock.clone().at(1, |epoch| {
-        epoch.forget_accounts("orders");
-    });
-    assert_eq!(verdicts_on_orders(&doubtful), ["ok", "unknown(connections_incomplete)"]);
-    // A row of another service hides nothing.
-    let other = stock.at(1, |epoch| {
-        epoch.unlist_service("orders");
-        epoch.forget_accounts("billing");
-    });
-    let judged = judge(&other, &[]);
+    // The collector asks with `auth`, and servers then leave out only `$G`.
+    let moved = stock.at(1, |epoch| epoch.forget_accounts("orders"));
+    let judged = judge(&moved, &[]);
     assert_eq!(judged.verdicts(CODE, ORDERS), ["ok", "finding"]);
-    assert_eq!(judged.verdicts(CODE, "APP/billing"), ["ok", "unknown(connections_incomplete)"]);
+    assert_eq!(judged.verdicts(CODE, "$G/orders").last().map(|last| &**last), Some("ok"));
+    assert_eq!(judged.verdicts(CODE, "APP/billing"), ["ok", "ok"]);
 }
 
 #[test]

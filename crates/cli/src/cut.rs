@@ -7,6 +7,7 @@ use std::process::ExitCode;
 use clap::Args;
 use nats_hindsight_analyzer::engine::{Options, analyze};
 use nats_hindsight_analyzer::report::{Finding, Report};
+use nats_hindsight_analyzer::survey;
 use nats_hindsight_files::NewFile;
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_settings::time::Time;
@@ -66,6 +67,9 @@ pub(crate) fn run(args: &CutArgs) -> Result<ExitCode, CliError> {
         return Err(CliError::Usage(text.to_owned()));
     }
     write(&intake, &args.out).map_err(results::failed(&args.out))?;
+    if intake.epochs.iter().any(survey::has_credential) {
+        print_message("warning", survey::REPLACE_THE_KEY);
+    }
     let left = intake.epochs.len();
     print_message("cut", &format!("{left} of {all} epochs are in {}", args.out.display()));
     Ok(ExitCode::SUCCESS)

@@ -52,6 +52,10 @@ pub(crate) fn run(args: &InspectArgs, color: Color) -> Result<ExitCode, CliError
         Format::Text => text::survey(&survey, style),
         Format::Json => json::render(&survey),
     })?;
+    // The list of problems is cut short, and JSON often goes to a program.
+    if survey.problems.iter().any(|problem| problem.kind == survey::CREDENTIAL_RECORDED) {
+        print_message("warning", survey::REPLACE_THE_KEY);
+    }
     if survey.epochs.is_empty() {
         let found = intake.inputs.len() + intake.problems.len();
         print_message("error", sources::no_epoch(found));

@@ -9,9 +9,11 @@ pub mod endpoint;
 pub mod endpoints;
 pub mod format;
 pub mod json;
+mod keys;
 pub mod lines;
 pub mod wire;
 
 pub use digest::{Digest, hex};
 pub use endpoint::Endpoint;
 pub use endpoints::Endpoints;
+pub use keys::holds_key;

@@ -10,6 +10,7 @@ use nats_hindsight_snapshot::lines::{CaptureLine, Cause};
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::leaked;
 use super::servers::{ServerSurvey, servers};
 use super::streams::{StreamsSurvey, streams};
 use crate::engine::{noted_causes, unknown_lines};
@@ -69,6 +70,7 @@ pub(super) fn survey(index: usize, at: &EpochIndex) -> (EpochSurvey, Vec<Problem
     let (epoch, mut problems) = decode::load(at, &|_| true, &decode::DecodeCache::default());
     problems.extend(at.problems.iter().cloned());
     problems.extend(unknown_parts(at, &epoch));
+    problems.extend(leaked::problem(at, &epoch));
     let instances: BTreeSet<&str> =
         epoch.services.iter().map(|record| record.id.as_str()).collect();
     let interrupted = at.was_interrupted(&epoch);

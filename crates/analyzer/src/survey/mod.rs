@@ -3,6 +3,7 @@
 
 mod blind;
 mod epoch;
+mod leaked;
 mod servers;
 mod streams;
 
@@ -16,6 +17,7 @@ use serde::Serialize;
 
 pub use self::blind::Blind;
 pub use self::epoch::EpochSurvey;
+pub use self::leaked::{CREDENTIAL_RECORDED, REPLACE_THE_KEY, has_credential};
 pub use self::servers::{ClockSurvey, ServerSurvey};
 pub use self::streams::{ReplicaSurvey, SilentSurvey, StreamSurvey, StreamsSurvey};
 use crate::check::Check;

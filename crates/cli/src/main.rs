@@ -62,7 +62,13 @@ fn main() -> ExitCode {
 /// control characters in them are escaped.
 fn refuse(error: &clap::Error) -> ExitCode {
     let words = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned());
-    let deceiving: Vec<String> = words.filter(|word| plain::shown(word) != *word).collect();
+    let words: Vec<String> = words.collect();
+    if let Some(text) = collect::without_credentials(error, &words) {
+        let _ = writeln!(std::io::stderr(), "error: {text}");
+        return ExitCode::from(2);
+    }
+    let deceiving: Vec<String> =
+        words.into_iter().filter(|word| plain::shown(word) != *word).collect();
     if deceiving.is_empty() {
         error.exit();
     }

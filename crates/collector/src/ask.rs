@@ -233,8 +233,9 @@ fn denied_note(link: &Link) -> &'static str {
     } else {
         match link.spec.role {
             Role::System => {
-                "the user may not publish to this subject; allow $SYS.REQ.SERVER.> and \
-                 $SYS.REQ.USER.INFO"
+                "the user may not publish to this subject; allow $SYS.REQ.USER.INFO, \
+                 $SYS.REQ.ACCOUNT.PING.STATZ, and $SYS.REQ.SERVER.*.NAME for each recorded \
+                 endpoint, such as STATSZ and VARZ (docs/operating-the-collector.md lists them)"
             }
             Role::Account => {
                 "the user may not publish to this subject; allow $SRV.>, \

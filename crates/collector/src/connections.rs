@@ -58,7 +58,7 @@ impl Slot {
                 None
             }
             Err(error) => {
-                self.problem = Some(error.to_string());
+                self.problem = Some(error.recorded().to_owned());
                 Some(error)
             }
         }
@@ -69,11 +69,11 @@ impl Slot {
         link.restart_wait();
         let identified = identify(link, clock, timing.timeout, IDENTIFY_ATTEMPTS).await;
         let problem = if link.credentials_refused() {
-            ConnectError::Credentials { address: self.spec.address.to_string() }.to_string()
+            ConnectError::Credentials { address: self.spec.address.to_string() }.recorded()
         } else {
-            NOT_ANSWERING.to_owned()
+            NOT_ANSWERING
         };
-        self.problem = (!identified.answers()).then_some(problem);
+        self.problem = (!identified.answers()).then(|| problem.to_owned());
         if identified.account.is_some() {
             self.account.clone_from(&identified.account);
             self.account_name.clone_from(&identified.account_name);

@@ -2,16 +2,16 @@
 
 use std::fmt;
 use std::io::{self, ErrorKind};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
+use nats_hindsight_snapshot::holds_key;
 use nats_hindsight_snapshot::lines::Status;
-use ureq::tls::{PemItem, RootCerts, TlsConfig, parse_pem};
 
-use crate::connect::{AddressError, percent_decode};
+use crate::connect::{AddressError, http_agent, percent_decode};
 use crate::secret::Secret;
 use crate::unpack::MAX_ANSWER_BYTES;
 
@@ -46,6 +46,11 @@ impl HttpTarget {
             Some((host, _)) => host,
             None => authority.split(':').next().unwrap_or_default(),
         };
+        // In `http://user:password`, cut off at a space, the password would pass for the port.
+        let port = authority.rsplit(']').next().and_then(|rest| rest.split_once(':'));
+        if port.is_some_and(|(_, port)| port.parse::<u16>().is_err()) || holds_key(place) {
+            return Err(unreadable());
+        }
         Ok(Self {
             base: format!("{scheme}://{place}"),
             host: host.to_owned(),
@@ -87,17 +92,14 @@ pub(crate) struct HttpClient {
 
 impl HttpClient {
     pub(crate) fn new(target: &HttpTarget) -> Result<Self, HttpFailure> {
-        let mut tls = TlsConfig::builder();
-        if let Some(ca) = &target.ca {
-            tls = tls.root_certs(roots(ca)?);
-        }
         let config = ureq::Agent::config_builder()
             .max_redirects(0)
             .http_status_as_error(false)
             .proxy(None)
-            .tls_config(tls.build())
             .build();
-        Ok(Self { target: target.clone(), agent: config.into() })
+        let agent = http_agent(config, target.ca.as_deref())
+            .map_err(|why| refused(Status::Denied, &format!("cannot use the CA file: {why}")))?;
+        Ok(Self { target: target.clone(), agent })
     }
 
     /// The same client without its open connection. A load balancer may choose another server only
@@ -192,21 +194,6 @@ fn io_failure(error: &io::Error) -> HttpFailure {
         ),
         kind => refused(Status::Timeout, &kind.to_string()),
     }
-}
-
-fn roots(path: &Path) -> Result<RootCerts, HttpFailure> {
-    let failed = |why: &str| refused(Status::Denied, &format!("cannot use the CA file: {why}"));
-    let pem = std::fs::read(path).map_err(|error| failed(&error.kind().to_string()))?;
-    let certificates: Vec<_> = parse_pem(&pem)
-        .filter_map(|item| match item {
-            Ok(PemItem::Certificate(certificate)) => Some(certificate),
-            _ => None,
-        })
-        .collect();
-    if certificates.is_empty() {
-        return Err(failed("it contains no certificate"));
-    }
-    Ok(RootCerts::new_with_certs(&certificates))
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@
 //! (`expectations`). `leaf` keeps replies small enough for leaf connections. Between epochs,
 //! `events` listens.
 
+mod access;
 mod ask;
 mod connect;
 mod connections;
@@ -33,9 +34,10 @@ mod table;
 mod unpack;
 mod watch;
 
+pub use access::NoSystemAccess;
 pub use connect::{
-    Address, AddressError, ConnectError, ConnectionSpec, ContextError, Login, Role, Tls,
-    load_context,
+    Address, AddressError, ConnectError, ConnectionOptions, ConnectionSpec, ContextError, Field,
+    Login, OptionsError, Role, Tls, load_context, selected_context,
 };
 pub use coverage::Coverage;
 pub use dry_run::{DryRun, PlannedRequests, Recipients, dry_run};

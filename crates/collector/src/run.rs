@@ -15,6 +15,7 @@ use nats_hindsight_snapshot::lines::{
 };
 use uuid::Uuid;
 
+use crate::access;
 use crate::connect::ConnectError;
 use crate::connections::Connections;
 use crate::epoch::{ConnectionIdentity, Epoch, Observed};
@@ -45,7 +46,8 @@ pub enum CollectError {
     /// The snapshot given with `--expect-from` cannot be read.
     #[error(transparent)]
     Expectations(#[from] ExpectationsError),
-    /// The operating system refused a thread or a signal handler.
+    /// The operating system refused a thread or a signal handler, or the run could record nothing:
+    /// then the error wraps a [`NoSystemAccess`](crate::NoSystemAccess).
     #[error("cannot start: {0}")]
     Start(#[from] io::Error),
 }
@@ -100,6 +102,10 @@ async fn run_until_stopped(
     }
     for error in &errors {
         watch.warn(&error.to_string());
+    }
+    tokio::select! {
+        access = access::require(&connections, settings) => access.map_err(io::Error::other)?,
+        () = stop.requested() => return Ok(None),
     }
     let collector_id = match &settings.collector_id {
         Some(id) => id.clone(),

@@ -10,6 +10,7 @@ mod epochs;
 mod exported;
 mod faults;
 mod hostile_names;
+mod logins;
 mod mistakes;
 mod recorder;
 mod scale;

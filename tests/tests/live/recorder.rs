@@ -10,6 +10,16 @@ use tempfile::TempDir;
 
 pub(crate) type Any<T> = Result<T, Box<dyn std::error::Error>>;
 
+/// Hides the variables and contexts of whoever runs the tests. They would name a real system.
+pub(crate) fn without_nats_settings(command: &mut Command) {
+    for (name, _) in std::env::vars_os() {
+        if name.to_string_lossy().starts_with("NATS_") {
+            command.env_remove(name);
+        }
+    }
+    command.env("XDG_CONFIG_HOME", "/nonexistent");
+}
+
 /// A folder for snapshots, and the collector that writes them.
 pub(crate) struct Recorder {
     pub(crate) folder: TempDir,
@@ -32,9 +42,7 @@ impl Recorder {
         command.arg("collect").arg("--out").arg(self.folder.path());
         command.args(["--timeout", "700ms", "--confirm-after", "300ms"]);
         command.args(args).stdin(Stdio::null());
-        for name in ["NATS_USER", "NATS_PASSWORD", "NATS_TOKEN"] {
-            command.env_remove(name);
-        }
+        without_nats_settings(&mut command);
         Ok(command)
     }
 
@@ -42,6 +50,7 @@ impl Recorder {
     pub(crate) fn bare<S: AsRef<OsStr>>(args: &[S]) -> Any<Command> {
         let mut command = Command::new(nats_hindsight_testkit::hindsight()?);
         command.arg("collect").args(args).stdin(Stdio::null());
+        without_nats_settings(&mut command);
         Ok(command)
     }
 

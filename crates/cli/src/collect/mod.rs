@@ -3,10 +3,14 @@
 mod connections;
 mod dry_run;
 pub(crate) mod duration;
+mod environment;
+mod misplaced;
+mod precedence;
 mod progress;
 mod selection;
 mod table;
 
+use std::error::Error;
 use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -15,9 +19,12 @@ use std::time::Duration;
 
 use clap::Args;
 use nats_hindsight_analyzer::plain::shown;
-use nats_hindsight_collector::{CollectError, EpochSummary, Keep, Output, Settings, Timing};
+use nats_hindsight_collector::{
+    CollectError, EpochSummary, Keep, NoSystemAccess, Output, Settings, Timing,
+};
 use nats_hindsight_settings::size;
 
+pub(crate) use self::misplaced::without_credentials;
 use self::progress::Progress;
 
 /// Every request was answered.
@@ -47,6 +54,9 @@ Examples:
 
 Other users of this machine can see passwords and tokens on the command line. Use a context, a
 file, NATS_PASSWORD or NATS_TOKEN instead.
+
+NATS_URL, NATS_CONTEXT and the context selected in the `nats` tool apply only if the command line
+names no server, context or monitoring port.
 
 Exit codes (with --every, for the last whole epoch):
   0  every request was answered
@@ -169,6 +179,12 @@ pub(crate) fn failed(error: &CollectError) -> ExitCode {
             let lines = errors.iter().map(|error| format!("\n  {}", shown(&error.to_string())));
             print_error(&format!("error: could not connect{}", lines.collect::<String>()));
         }
+        CollectError::Start(cause)
+            if cause.get_ref().is_some_and(<dyn Error + Send + Sync>::is::<NoSystemAccess>) =>
+        {
+            let lines: Vec<String> = cause.to_string().lines().map(shown).collect();
+            print_error(&format!("error: {}", lines.join("\n")));
+        }
         other => print_error(&format!("error: {}", shown(&other.to_string()))),
     }
     ExitCode::from(if matches!(error, CollectError::Expectations(_)) { USAGE } else { FAILED })
@@ -192,7 +208,7 @@ pub(crate) fn settings(args: CollectArgs) -> Result<Settings, String> {
                     --account-server or --http"
             .to_owned());
     }
-    let (connections, http) = args.connections.resolve()?;
+    let (connections, http) = precedence::resolve(&args.connections)?;
     let host = connections
         .first()
         .map(|connection| connection.address.host().to_owned())

@@ -1,9 +1,12 @@
 //! Addresses of servers, without credentials.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use async_nats::ServerAddr;
+use nats_hindsight_snapshot::holds_key;
 
+use super::spec::Extras;
 use crate::connect::Login;
 use crate::secret::Secret;
 
@@ -15,7 +18,7 @@ pub enum AddressError {
     #[error(
         "cannot read the URL from {given}; write nats://host:4222 or \
          nats://user:password@host:4222, with special characters in user and password \
-         percent-encoded (@ is %40, : is %3A, / is %2F)"
+         percent-encoded (@ is %40, : is %3A, / is %2F, a comma is %2C, # is %23, ? is %3F)"
     )]
     Unreadable { given: String },
     /// A URL with another scheme.
@@ -40,10 +43,12 @@ pub enum AddressError {
     Empty { given: String },
 }
 
-/// One or more servers of one cluster, without credentials.
+/// One or more servers of one cluster. It is shown without credentials.
 #[derive(Clone, Debug)]
 pub struct Address {
     servers: Vec<ServerAddr>,
+    several_logins: bool,
+    pub(super) extras: Box<Extras>,
 }
 
 impl Address {
@@ -52,7 +57,14 @@ impl Address {
     pub fn parse(text: &str, given: &str) -> Result<(Self, Option<Login>), AddressError> {
         let mut servers = Vec::new();
         let mut login = None;
-        for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
+        let parts: Vec<&str> =
+            text.split(',').map(str::trim).filter(|part| !part.is_empty()).collect();
+        let first = parts.first().and_then(|part| user_info(part));
+        for part in &parts {
+            // In `nats://to,ken@host` the comma belongs to the secret, and `to` is no host to show.
+            if !part.contains("://") && user_info(part).is_some_and(|own| Some(own) != first) {
+                return Err(AddressError::Unreadable { given: given.to_owned() });
+            }
             let (server, found) = parse_one(part, given)?;
             login = login.or(found);
             servers.push(server);
@@ -64,7 +76,13 @@ impl Address {
         if websockets != 0 && websockets != servers.len() {
             return Err(AddressError::Mixed { given: given.to_owned() });
         }
-        Ok((Self { servers }, login))
+        let logins: BTreeSet<&str> = parts.into_iter().filter_map(user_info).collect();
+        Ok((Self { servers, several_logins: logins.len() > 1, extras: Box::default() }, login))
+    }
+
+    /// Whether the URLs contained different logins. The first one is used for all servers.
+    pub fn had_several_logins(&self) -> bool {
+        self.several_logins
     }
 
     /// The servers, for the client library.
@@ -100,10 +118,23 @@ impl fmt::Display for Address {
     }
 }
 
+/// What stands between the scheme and the last `@`.
+fn user_info(url: &str) -> Option<&str> {
+    let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
+    rest.rsplit_once('@').map(|(login, _)| login)
+}
+
 fn parse_one(text: &str, given: &str) -> Result<(ServerAddr, Option<Login>), AddressError> {
     let unreadable = || AddressError::Unreadable { given: given.to_owned() };
+    // These end the host, so the start of the secret would be taken for host and port.
+    let ends_host: &[char] =
+        if text.starts_with("ws") { &['/', '?', '#', '\\'] } else { &['/', '?', '#'] };
+    let place = text.rsplit('@').next().unwrap_or_default();
+    if user_info(text).is_some_and(|login| login.contains(ends_host)) || holds_key(place) {
+        return Err(unreadable());
+    }
     if let Some((scheme, _)) = text.split_once("://")
-        && !matches!(scheme, "nats" | "tls" | "ws" | "wss")
+        && !matches!(scheme.to_ascii_lowercase().as_str(), "nats" | "tls" | "ws" | "wss")
     {
         return Err(wrong_scheme(scheme, given));
     }
@@ -160,6 +191,9 @@ pub(crate) fn percent_decode(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
     use super::*;
 
     fn parse(text: &str) -> Result<(Address, Option<Login>), AddressError> {
@@ -194,6 +228,34 @@ mod tests {
             let error = parse(bad).err().map(|error| error.to_string()).unwrap_or_default();
             assert!(!error.is_empty(), "{bad} was taken");
             assert!(!error.contains("u:hunter2") && !error.contains("hunter2@"), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_list_may_repeat_its_login_or_give_it_once() {
+        for list in ["u:p@a,u:p@b", "nats://u:p@a, b", "nats://a,nats://u:p@b", "NATS://u:p@a,b"] {
+            let (address, login) = parse(list).unwrap();
+            assert_eq!(address.to_string(), "nats://a:4222,nats://b:4222");
+            assert!(login.is_some() && !address.had_several_logins(), "{list}");
+        }
+        assert!(parse("nats://u:p@a,nats://v:q@b").unwrap().0.had_several_logins());
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), cases: 2000, ..ProptestConfig::default() })]
+
+        #[test]
+        fn no_part_of_a_secret_with_odd_characters_is_shown(
+            start in "(nats://|tls://|wss://|)(u:|)",
+            secret in "(777|zqzq)([,/?#@:% \\\\\\[](777|zqzq)){0,3}",
+        ) {
+            let shown = match parse(&format!("{start}{secret}@h")) {
+                Ok((address, _)) => address.to_string(),
+                Err(error) => error.to_string(),
+            };
+            // `x@x,x@h` is also a list of two servers with one token.
+            prop_assume!(!secret.split_once('@').is_some_and(|(_, rest)| rest.contains(',')));
+            prop_assert!(!shown.contains("777") && !shown.contains("zqzq"), "{}", shown);
         }
     }
 

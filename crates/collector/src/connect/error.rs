@@ -5,11 +5,15 @@ use std::io;
 use std::path::PathBuf;
 
 use async_nats::ConnectErrorKind;
+use async_nats::rustls::{self, AlertDescription, InvalidMessage};
+
+use super::trust::is_ca_as_server;
 
 /// Why a connection failed.
 ///
 /// Messages consist of our own words, the address without credentials, and at most a message of the
-/// operating system or the TLS library. Neither of those knows the credentials.
+/// operating system or the TLS library. Neither of those knows the credentials. What a server says
+/// is never repeated, because it may echo the login.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ConnectError {
     /// The server refused the login: wrong, expired or revoked.
@@ -62,7 +66,8 @@ pub enum ConnectError {
     /// TLS was requested for a `ws://` URL.
     #[error("{address} is a websocket without TLS, but there are TLS options; write wss://")]
     NotEncrypted { address: String },
-    /// A credentials file cannot be used.
+    /// Credentials cannot be used. `path` says where they came from, and contains the path of a file
+    /// only if that cannot be a secret.
     #[error("cannot use {path} to log in: {detail}", path = path.display())]
     File { path: PathBuf, detail: String },
     /// The nonce of the server could not be signed.
@@ -78,79 +83,107 @@ impl ConnectError {
         seconds: u64,
     ) -> Self {
         let address = address.to_owned();
-        match error.kind() {
-            ConnectErrorKind::AuthorizationViolation => Self::Credentials { address },
-            ConnectErrorKind::Authentication => Self::Signature { address },
-            ConnectErrorKind::Dns => {
-                Self::NoSuchHost { address, detail: system_words(error, "unknown name") }
-            }
-            ConnectErrorKind::TimedOut => Self::Timeout { address, seconds },
-            ConnectErrorKind::Tls | ConnectErrorKind::Io if is_not_tls(error) => {
+        match (error.kind(), tls_error(error)) {
+            (ConnectErrorKind::AuthorizationViolation, _) => Self::Credentials { address },
+            (ConnectErrorKind::Authentication, _) => Self::Signature { address },
+            (ConnectErrorKind::Dns, _) => Self::NoSuchHost { address, detail: innermost(error) },
+            (ConnectErrorKind::TimedOut, _) => Self::Timeout { address, seconds },
+            (_, Some(tls)) => Self::from_handshake(address, tls),
+            // The library could not prepare the handshake.
+            (ConnectErrorKind::Tls, _) => Self::Tls { address, detail: innermost(error) },
+            _ => Self::Unreachable { address, detail: why_closed(error) },
+        }
+    }
+
+    fn from_handshake(address: String, error: &rustls::Error) -> Self {
+        let detail = error.to_string();
+        match error {
+            rustls::Error::InvalidMessage(InvalidMessage::InvalidContentType) => {
                 Self::NotTls { address }
             }
-            _ if wants_certificate(error) => {
-                Self::ClientCertificate { address, detail: tls_words(error) }
+            // Problems with the server's own certificate are found on this side and are not alerts.
+            rustls::Error::AlertReceived(
+                AlertDescription::CertificateRequired
+                | AlertDescription::BadCertificate
+                | AlertDescription::CertificateExpired
+                | AlertDescription::UnknownCA
+                | AlertDescription::CertificateUnknown
+                | AlertDescription::DecryptError,
+            ) => Self::ClientCertificate { address, detail },
+            _ if is_ca_as_server(error) => {
+                let detail = "the server presents a CA certificate (CA:TRUE, as `openssl req \
+                              -x509` makes it), which is accepted only if --tls-ca contains this \
+                              very certificate";
+                Self::Tls { address, detail: detail.to_owned() }
             }
-            ConnectErrorKind::Tls => Self::Tls { address, detail: tls_words(error) },
-            ConnectErrorKind::Io if is_tls(error) => {
-                Self::Tls { address, detail: tls_words(error) }
+            _ => Self::Tls { address, detail },
+        }
+    }
+
+    /// What a snapshot says about it. Snapshots are passed on, so this contains nothing that came
+    /// from the user, a file or a server.
+    pub(crate) fn recorded(&self) -> &'static str {
+        match self {
+            Self::Credentials { .. } => {
+                "the server refused the credentials (authorization violation); they may be wrong, \
+                 expired or revoked"
             }
-            _ => Self::Unreachable {
-                address,
-                detail: system_words(error, "the server closed the connection"),
-            },
+            Self::NoSuchHost { .. } => "no such host: the name of the server cannot be resolved",
+            Self::Unreachable { .. } => {
+                "cannot reach the server: the connection was refused or closed"
+            }
+            Self::Timeout { .. } => "the server did not answer the attempt to connect in time",
+            Self::Tls { .. } => "the TLS handshake with the server failed",
+            Self::NotTls { .. } => "the server does not use TLS",
+            Self::TlsFile { .. } => "a certificate or key file cannot be used for TLS",
+            Self::ClientCertificate { .. } => {
+                "the server wants a client certificate that it trusts"
+            }
+            Self::NotEncrypted { .. } => "the URL is a websocket without TLS, but TLS is required",
+            Self::File { .. } | Self::Signature { .. } => {
+                "the credentials cannot be read, or contain no valid JWT or seed"
+            }
         }
     }
 }
 
 /// An error and its causes, from the outermost.
 fn causes<'a>(error: &'a (dyn Error + 'static)) -> impl Iterator<Item = &'a (dyn Error + 'static)> {
-    std::iter::successors(Some(error), |cause: &&'a (dyn Error + 'static)| (*cause).source())
+    std::iter::successors(Some(error), |cause: &&'a (dyn Error + 'static)| {
+        // The `source` of an I/O error skips the error that it wraps.
+        match cause.downcast_ref::<io::Error>().and_then(io::Error::get_ref) {
+            Some(wrapped) => Some(wrapped as &(dyn Error + 'static)),
+            None => (*cause).source(),
+        }
+    })
 }
 
-/// The message of the operating system: an error with a number, or a failed name lookup.
-fn system_words(error: &async_nats::ConnectError, otherwise: &str) -> String {
-    causes(error)
-        .filter_map(|cause| cause.downcast_ref::<io::Error>())
-        .find(|cause| cause.raw_os_error().is_some() || cause.to_string().contains("lookup"))
-        .map_or_else(|| otherwise.to_owned(), ToString::to_string)
+fn tls_error(error: &async_nats::ConnectError) -> Option<&rustls::Error> {
+    causes(error).find_map(|cause| cause.downcast_ref())
 }
 
-fn is_tls(error: &async_nats::ConnectError) -> bool {
-    let text = tls_text(error);
-    ["certificate", "tls", "handshake", "corrupt message", "alert"]
-        .iter()
-        .any(|word| text.contains(word))
+/// Only for errors that arise before the login is sent.
+fn innermost(error: &async_nats::ConnectError) -> String {
+    causes(error).last().map(ToString::to_string).unwrap_or_default()
 }
 
-/// Whether the other side sent something that is not a TLS record.
-fn is_not_tls(error: &async_nats::ConnectError) -> bool {
-    tls_text(error).contains("corrupt message of type invalidcontenttype")
-}
-
-/// Whether the server sent an alert about the client's certificate. Problems with the server's own
-/// certificate are found on this side and are not alerts.
-fn wants_certificate(error: &async_nats::ConnectError) -> bool {
-    let text = tls_text(error);
-    text.contains("received fatal alert")
-        && [
-            "certificaterequired",
-            "badcertificate",
-            "unknownca",
-            "certificateunknown",
-            "decrypterror",
-        ]
-        .iter()
-        .any(|alert| text.contains(alert))
-}
-
-fn tls_text(error: &async_nats::ConnectError) -> String {
-    causes(error).map(|cause| cause.to_string().to_lowercase()).collect::<Vec<_>>().join(": ")
-}
-
-/// The innermost cause. It can contain alerts, certificate problems and file names, but no
-/// credentials.
-fn tls_words(error: &async_nats::ConnectError) -> String {
-    let innermost = causes(error).last().map(ToString::to_string);
-    innermost.unwrap_or_else(|| "handshake failed".to_owned())
+/// The message of the operating system, or our words for what the server said.
+fn why_closed(error: &async_nats::ConnectError) -> String {
+    let mut of_system = causes(error).filter_map(|cause| cause.downcast_ref::<io::Error>());
+    if let Some(cause) = of_system.find(|cause| cause.raw_os_error().is_some()) {
+        return cause.to_string();
+    }
+    let said = error.to_string().to_lowercase();
+    let known = [
+        "maximum connections exceeded",
+        "maximum account active connections exceeded",
+        "maximum control line exceeded",
+        "authentication timeout",
+        "authentication expired",
+        "tls required",
+    ];
+    match known.into_iter().find(|reason| said.contains(reason)) {
+        Some(reason) => format!("the server closed the connection ({reason})"),
+        None => "the server closed the connection".to_owned(),
+    }
 }

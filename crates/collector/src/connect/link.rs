@@ -12,7 +12,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 
 use super::in_flight::{InFlightBudget, Reservation};
 use super::inbox::Inbox;
-use super::options;
+use super::{options, tls};
 use crate::connect::{ConnectError, ConnectionSpec, ReplyStream, Role};
 use crate::events::{ACCOUNT_EVENTS, ListenLog, Listener, SYSTEM_EVENTS};
 use crate::table::EndpointSpec;
@@ -67,7 +67,15 @@ impl Link {
         }
         let address = spec.address.to_string();
         let failed = |error: &async_nats::ConnectError| {
-            ConnectError::from_library(&address, error, timeout.as_secs())
+            let error = ConnectError::from_library(&address, error, timeout.as_secs());
+            let extras = &spec.address.extras;
+            match error {
+                // Only now does it matter whether the TLS files that were merely offered are good.
+                ConnectError::Tls { .. } | ConnectError::ClientCertificate { .. } => {
+                    tls::check(&extras.tls, &extras.origins).err().unwrap_or(error)
+                }
+                _ => error,
+            }
         };
         let client =
             options.connect(spec.address.servers()).await.map_err(|error| failed(&error))?;

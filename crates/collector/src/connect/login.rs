@@ -1,10 +1,12 @@
 //! How a connection logs in.
 
+use std::fmt;
 use std::path::PathBuf;
 
+use super::field::DebugPath;
 use crate::secret::Secret;
 
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub enum Login {
     /// User and password.
     Password {
@@ -16,9 +18,23 @@ pub enum Login {
     Creds(PathBuf),
     /// A file with the seed of an nkey.
     Nkey(PathBuf),
-    /// JWT and seed as separate texts, from a context.
+    /// JWT and seed as texts, with or without the lines of a credentials file around them. With an
+    /// empty seed the JWT is a bearer token, and with an empty JWT the seed is that of an nkey.
     Jwt {
         jwt: Secret,
         seed: Secret,
     },
+}
+
+impl fmt::Debug for Login {
+    /// A user can be a token, and a path can be a key in the wrong place.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Password { .. } => f.debug_struct("Password").finish_non_exhaustive(),
+            Self::Token(token) => f.debug_tuple("Token").field(token).finish(),
+            Self::Creds(path) => f.debug_tuple("Creds").field(&DebugPath(path)).finish(),
+            Self::Nkey(path) => f.debug_tuple("Nkey").field(&DebugPath(path)).finish(),
+            Self::Jwt { .. } => f.debug_struct("Jwt").finish_non_exhaustive(),
+        }
+    }
 }

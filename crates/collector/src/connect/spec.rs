@@ -1,7 +1,9 @@
 //! Describes a connection to make.
 
+use std::fmt;
 use std::path::PathBuf;
 
+use super::field::{DebugPath, Origins};
 use crate::connect::{Address, Login};
 
 /// What a connection is for.
@@ -24,7 +26,7 @@ impl Role {
 }
 
 /// TLS settings beyond what the URL and the server ask for.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Default)]
 pub struct Tls {
     /// File with trusted root certificates. If `None`, those of the machine are used.
     pub ca: Option<PathBuf>,
@@ -34,6 +36,29 @@ pub struct Tls {
     pub key: Option<PathBuf>,
     /// Whether to start TLS before the server has sent anything.
     pub first: bool,
+}
+
+impl fmt::Debug for Tls {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Tls")
+            .field("ca", &self.ca.as_deref().map(DebugPath))
+            .field("cert", &self.cert.as_deref().map(DebugPath))
+            .field("key", &self.key.as_deref().map(DebugPath))
+            .field("first", &self.first)
+            .finish()
+    }
+}
+
+/// What [`ConnectionOptions`](super::ConnectionOptions) can say and the fields of a
+/// [`ConnectionSpec`] cannot. Programs build that struct field by field, so it cannot grow; its
+/// [`Address`] carries this instead.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Extras {
+    /// Sent together with the main login, such as the token for an auth callout.
+    pub(super) logins: Vec<Login>,
+    /// Files that are used only if the server asks for TLS.
+    pub(super) tls: Tls,
+    pub(super) origins: Origins,
 }
 
 /// One connection to make.

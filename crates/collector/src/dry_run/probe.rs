@@ -94,7 +94,8 @@ impl Probe {
                 }
                 if spec.token == STATSZ.token && attempt.line.status == Status::NoResponders {
                     self.problems.push(
-                        "no server answers this user, because it is not in the system account"
+                        "no server answers this user, because it is not in the system account; use \
+                         a user of that account, or the monitoring port with --http"
                             .to_owned(),
                     );
                 }

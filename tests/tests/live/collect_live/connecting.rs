@@ -31,7 +31,7 @@ fn a_user_outside_the_system_account_gets_an_explanation() -> Any<()> {
         let run = recorder.collect(&["--server", &system.url("a1", "APP")?])?;
         assert_eq!(run.code, Some(1), "{version}: {}", run.stderr);
         assert!(run.stderr.contains("not in the system account"), "{version}: {}", run.stderr);
-        assert_eq!(recorder.last()?.statuses("STATSZ"), ["no_responders"]);
+        assert!(recorder.files()?.is_empty(), "{version}");
     }
     Ok(())
 }

@@ -61,6 +61,7 @@ fn every_command_line_records() -> Any<()> {
             args.extend(["--count".to_owned(), "1".to_owned()]);
         }
         let mut command = Command::new(nats_hindsight_testkit::hindsight()?);
+        crate::recorder::without_nats_settings(&mut command);
         let output = command.args(&args).stdin(Stdio::null()).output()?;
         let stderr = String::from_utf8_lossy(&output.stderr);
         assert_eq!(output.status.code(), Some(0), "{name}: {stderr}");

@@ -109,7 +109,8 @@ impl Book {
             }
         }
         command.current_dir(self.folder()).stdin(Stdio::null());
-        for name in ["NATS_USER", "NATS_PASSWORD", "NATS_TOKEN", "NO_COLOR", "CLICOLOR_FORCE"] {
+        crate::recorder::without_nats_settings(&mut command);
+        for name in ["NO_COLOR", "CLICOLOR_FORCE"] {
             command.env_remove(name);
         }
         command.env("XDG_CONFIG_HOME", self.path("config")).env("COLUMNS", "80");

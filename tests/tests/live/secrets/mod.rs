@@ -4,7 +4,7 @@
 //! with its test.
 
 mod kind;
-mod run;
+pub(crate) mod run;
 mod systems;
 
 use nats_hindsight_testkit::{V2_10, V2_15};

@@ -8,6 +8,8 @@ use std::process::{Command, Stdio};
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, STANDARD_NO_PAD, URL_SAFE_NO_PAD};
 
+use crate::recorder::without_nats_settings;
+
 /// Arguments and environment of a run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Arguments {
@@ -19,6 +21,8 @@ pub(crate) struct Arguments {
 pub(crate) struct Case {
     arguments: Arguments,
     more: Vec<String>,
+    command: &'static [&'static str],
+    timeout: &'static str,
 }
 
 /// All outputs of a run.
@@ -33,7 +37,22 @@ pub(crate) struct Outcome {
 
 impl Case {
     pub(crate) fn new(arguments: &Arguments) -> Self {
-        Self { arguments: arguments.clone(), more: Vec::new() }
+        Self {
+            arguments: arguments.clone(),
+            more: Vec::new(),
+            command: &["collect"],
+            timeout: "700ms",
+        }
+    }
+
+    /// Another command that takes the options of `collect`.
+    pub(crate) fn command(self, command: &'static [&'static str]) -> Self {
+        Self { command, ..self }
+    }
+
+    /// For runs that must be complete on a busy machine.
+    pub(crate) fn patient(self) -> Self {
+        Self { timeout: "10s", ..self }
     }
 
     pub(crate) fn and(mut self, word: &str) -> Self {
@@ -44,12 +63,11 @@ impl Case {
     pub(crate) fn run(self) -> Outcome {
         let folder = tempfile::tempdir().unwrap();
         let mut command = Command::new(nats_hindsight_testkit::hindsight().unwrap());
-        command.args(["collect", "--timeout", "700ms", "--confirm-after", "300ms", "--out"]);
+        command.args(self.command);
+        command.args(["--timeout", self.timeout, "--confirm-after", "300ms", "--out"]);
         command.arg(folder.path()).args(&self.arguments.words).args(&self.more);
         command.stdin(Stdio::null());
-        for name in ["NATS_USER", "NATS_PASSWORD", "NATS_TOKEN"] {
-            command.env_remove(name);
-        }
+        without_nats_settings(&mut command);
         // With as much output as possible.
         command.env("RUST_LOG", "trace").env("RUST_BACKTRACE", "full");
         command.envs(self.arguments.environment);
@@ -108,7 +126,7 @@ pub(crate) fn leaks(run: &Outcome, marks: &[String]) -> Vec<String> {
     found
 }
 
-fn forms(mark: &str) -> Vec<String> {
+pub(crate) fn forms(mark: &str) -> Vec<String> {
     let mut forms = vec![mark.to_owned()];
     // Cut so that the bytes before or after it do not change it.
     for shift in 0..3 {

@@ -25,10 +25,20 @@ impl Credentials {
     pub(super) fn load(spec: &ConnectionSpec) -> Result<Self, ConnectError> {
         let extras = &spec.address.extras;
         let mut credentials = Self::default();
-        for login in spec.login.iter().chain(&extras.logins) {
+        if let Some(login) = &spec.login {
             credentials.add(login, &extras.origins)?;
         }
+        for login in &extras.logins {
+            // The main login may be enough. If it is not, `check_extras` names this error.
+            let _ = credentials.add(login, &extras.origins);
+        }
         Ok(credentials)
+    }
+
+    /// Whether the logins that accompany the main one can be used.
+    pub(super) fn check_extras(spec: &ConnectionSpec) -> Result<(), ConnectError> {
+        let extras = &spec.address.extras;
+        extras.logins.iter().try_for_each(|login| Self::default().add(login, &extras.origins))
     }
 
     fn add(&mut self, login: &Login, origins: &Origins) -> Result<(), ConnectError> {

@@ -147,7 +147,7 @@ impl ConnectionOptions {
             let has_jwt =
                 self.has(Field::Creds) || (self.has(Field::Jwt) && !self.has(Field::Nkey));
             let key = if has_jwt { self.key(origins)? } else { None };
-            return Ok(key.into_iter().chain(in_url).collect());
+            return Ok(in_url.into_iter().chain(key).collect());
         }
         let mut logins = Vec::from_iter(self.key(origins)?);
         let token = self.get(Field::Token, reference::secret)?;

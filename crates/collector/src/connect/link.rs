@@ -10,6 +10,7 @@ use futures::StreamExt;
 use jiff::Timestamp;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
+use super::credentials::Credentials;
 use super::in_flight::{InFlightBudget, Reservation};
 use super::inbox::Inbox;
 use super::{options, tls};
@@ -73,6 +74,9 @@ impl Link {
                 // Only now does it matter whether the TLS files that were merely offered are good.
                 ConnectError::Tls { .. } | ConnectError::ClientCertificate { .. } => {
                     tls::check(&extras.tls, &extras.origins).err().unwrap_or(error)
+                }
+                ConnectError::Credentials { .. } => {
+                    Credentials::check_extras(&spec).err().unwrap_or(error)
                 }
                 _ => error,
             }

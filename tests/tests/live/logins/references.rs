@@ -38,6 +38,8 @@ fn credentials_log_in_from_wherever_they_are_kept() -> Any<()> {
         assert!(run.ended(&[0]), "{fields}: {run}");
         assert_eq!(leaks(&run, &marks), [""; 0], "{fields}");
     }
+    let (with_user, missing) = (url.replace("://", "://u:p@"), home.path("missing"));
+    home.fails(&["-s", &with_user, "--creds", &missing], &[], 1, &["--creds", "No such file"]);
     home.works(&["-s", &url, "--jwt", &creds.jwt, "--seed", &creds.seed], &[]);
     home.works(&["-s", &url], &[("NATS_CREDS", "~/keys/sys.creds")]);
     home.works(&[], &[("NATS_URL", &url), ("NATS_JWT", &creds.jwt), ("NATS_SEED", &creds.seed)]);

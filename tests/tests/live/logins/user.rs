@@ -76,6 +76,7 @@ impl Home {
     pub(super) fn server(&self, version: &str, port: u16, words: &[&str]) -> Any<Process> {
         let mut command = Command::new(server_binary(version)?);
         command.args(["-a", "127.0.0.1", "-p", &port.to_string()]).args(words);
+        command.current_dir(self.0.path());
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
         let process = Process::spawn("nats-server", &mut command)?;
         wait_until("the server listens", PATIENCE, || {

@@ -1,5 +1,6 @@
 //! The servers of one epoch: which answered, which peers they list, and how requests to each went.
 
+mod ports;
 mod servers;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,6 +14,7 @@ use smol_str::{SmolStr, format_smolstr};
 use crate::clocks::later_by_us;
 use crate::epoch::{PeerRecord, Sighting, Tables};
 use crate::expected::Expected;
+use crate::intake::GATHERER;
 use crate::order::{IntoMap as _, Order as _};
 pub use servers::Servers;
 
@@ -45,6 +47,9 @@ pub struct Census {
     /// Servers that only the connection of an account reaches. They are behind leaf connections, and have a
     /// system account of their own: nobody here can know more of them.
     beyond: BTreeSet<SmolStr>,
+    /// The monitoring URL at which a server without a reply was asked, by its id.
+    ports: BTreeMap<SmolStr, SmolStr>,
+    gathered: bool,
 }
 
 /// One server process.
@@ -212,7 +217,20 @@ impl Census {
         let counting = servers.values().filter(|s| s.active_servers.is_some()).count() as u64;
         let requests = requests(tables);
         let beyond = beyond(tables, &routes);
-        Self { servers, routes, bare_routes, expected, requests, counting, beyond }
+        let gathered = tables.header().format.name == GATHERER && tables.whole();
+        let ports = BTreeMap::new();
+        let census = Self {
+            servers,
+            routes,
+            bare_routes,
+            expected,
+            requests,
+            counting,
+            beyond,
+            ports,
+            gathered,
+        };
+        Self { ports: ports::of_missing(&census), ..census }
     }
 
     /// The servers that answered and are part of this system. A leaf node that shares an account with it is
@@ -237,7 +255,29 @@ impl Census {
 
     /// How the requests to a server went, by its id or at its URL.
     pub fn requests_to(&self, id: &str, url: Option<&str>) -> Option<&ServerRequests> {
+        let url = url.or_else(|| self.port_of(id).map(SmolStr::as_str));
         self.requests.get(id).or_else(|| self.requests.get(url?))
+    }
+
+    /// The monitoring URL at which a server without a reply was asked, if the epoch shows it.
+    pub fn port_of(&self, id: &str) -> Option<&SmolStr> {
+        self.ports.get(id)
+    }
+
+    /// The monitoring URLs that were asked and answered nothing.
+    pub fn failed_ports(&self) -> impl Iterator<Item = &SmolStr> {
+        let failed = self.requests.iter().filter(|(target, requests)| {
+            let unanswered = requests.timeout.is_some() || requests.no_responders.is_some();
+            unanswered && !requests.answered && target.contains("://")
+        });
+        failed.map(|(url, _)| url)
+    }
+
+    /// Whether the epoch is a whole archive of `nats audit gather`. That tool pings all servers, and
+    /// keeps the replies of a cluster or drops them all. So if a server is missing from a cluster that
+    /// is there, it did not answer.
+    pub fn was_gathered(&self) -> bool {
+        self.gathered
     }
 }
 

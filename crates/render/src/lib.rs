@@ -8,6 +8,7 @@ pub mod jsonl;
 pub mod junit;
 pub mod markdown;
 pub mod not_seen;
+mod overview;
 pub mod page;
 pub mod prometheus;
 mod row;

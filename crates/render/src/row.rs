@@ -54,14 +54,19 @@ pub(super) fn rows_of(system: &SystemReport) -> impl Iterator<Item = Row<'_>> {
 }
 
 /// When findings began and ended, in words that are the same in every format.
-fn times(good: Option<&str>, first: &str, ended: Option<&str>, last_seen: &str) -> String {
-    let began = match good {
-        Some(good) => format!("began between {good} and {first}"),
-        None => format!("began at or before {first}"),
-    };
+fn times(good: Option<&str>, first: &str, (state, time): (&str, &str)) -> String {
+    match good {
+        Some(good) => format!("began between {good} and {first}, {state} {time}"),
+        None => format!("began at or before {first}, {state} {time}"),
+    }
+}
+
+/// What is known of the end. Only what the last epoch has is open.
+fn ending<'a>(ended: Option<&'a str>, is_current: bool, last_seen: &'a str) -> (&'a str, &'a str) {
     match ended {
-        Some(end) => format!("{began}, over by {end}"),
-        None => format!("{began}, open at {last_seen}"),
+        Some(end) => ("over by", end),
+        None if is_current => ("open at", last_seen),
+        None => ("last seen at", last_seen),
     }
 }
 
@@ -92,13 +97,18 @@ pub(super) fn entries(system: &SystemReport) -> impl Iterator<Item = Entry<'_>> 
         let more = if more > 0 { format!(" and {more} more") } else { String::new() };
         let time = |moment: &Option<Moment>| moment.as_ref().map(|moment| moment.time.clone());
         let (good, until) = (time(&line.last_good), time(&line.until));
+        let seen = line.last_seen.as_ref().map_or(end, |seen| &seen.time);
         Entry {
             system: &system.system,
             line,
             id: ids.first().map_or("", String::as_str),
             count: ids.len(),
             subjects: plain::shown(&(first + &more)),
-            times: times(good.as_deref(), &line.since.time, until.as_deref(), end),
+            times: times(
+                good.as_deref(),
+                &line.since.time,
+                ending(until.as_deref(), line.is_current(), seen),
+            ),
         }
     })
 }
@@ -122,7 +132,11 @@ impl Row<'_> {
     /// When it began and ended.
     pub(super) fn times(&self) -> String {
         let opened = &self.finding.opened.moment.time;
-        times(self.good_until(), opened, self.ended(), &self.finding.last_seen.time)
+        times(
+            self.good_until(),
+            opened,
+            ending(self.ended(), self.finding.is_current(), &self.finding.last_seen.time),
+        )
     }
 
     /// The values of [`FIELDS`], safe to show.

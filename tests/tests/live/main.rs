@@ -3,6 +3,7 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
+mod attendance;
 mod browser;
 mod collect_live;
 mod deploying;

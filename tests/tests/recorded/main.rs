@@ -7,6 +7,7 @@
 #![expect(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
 mod accepted;
+mod all_clear;
 mod blindness;
 mod changes;
 mod check_smoke;

@@ -84,19 +84,19 @@ fn what_a_lost_server_takes_along_stands_below_it() {
     assert!(system.headline.since.to_string().starts_with("between 12:20:55 and 12:22:25"));
 }
 
-/// An archive does not prove that a server is lost, so no finding is about the server itself.
+/// One archive does not show that a server was there, so no finding is about the server itself.
 #[test]
 fn the_headline_names_the_server_that_the_meta_group_misses() {
-    let judged =
-        judge_opened(&open_folder(&fixtures().join("bundles/server_lost")), Options::default());
+    let archive = fixtures().join("bundles/server_lost/epoch-003.zip");
+    let judged = judge_opened(&open_folder(&archive), Options::default());
     let headline = judged.report.systems[0].headline.says.to_string();
-    assert!(headline.starts_with("The meta group has a silent member: a3; "), "{headline}");
+    assert!(headline.contains("The meta group has a silent member: a3; "), "{headline}");
 }
 
 #[test]
 fn the_headline_counts_what_it_has_no_room_for() {
     let headline = recorded("client-faults").report.systems[0].headline.says.to_string();
-    assert!(headline.ends_with("; 3 more warnings."), "{headline}");
+    assert!(headline.ends_with("; 4 more warnings."), "{headline}");
 }
 
 #[test]

@@ -124,14 +124,14 @@ mod tests {
             for number in (0..1000).filter(|number| (*number, epoch) != (700, 2)) {
                 all.step(number, "unknown", |of| {
                     steps += 1;
-                    of.not_judged(epoch, Reason::NotSeen);
+                    of.not_judged(epoch, Reason::NotSeen.into());
                 });
             }
             all.end_epoch();
         }
         assert_eq!(steps, 3);
         assert_eq!(all.those(&|_, of| !of.is_judged_in(2)), [700]);
-        all.own(5).not_judged(3, Reason::NotSeen);
+        all.own(5).not_judged(3, Reason::NotSeen.into());
         assert_eq!(all.those(&|_, of| of.is_judged_in(3)), [5]);
     }
 }

@@ -10,10 +10,13 @@ use super::intervals::{Intervals, NOT_RECORDED, PlacedVerdict};
 use super::numbers::{Number, Numbers};
 use super::options::{Checks, Options};
 use super::overview::{Histories, Joins};
+use super::roll::{Blame, Lack, Presence, RollCall};
 use super::unknowns::{Cause, Unknowns};
 use crate::check::Check;
-use crate::report::{CheckTotals, Pause, Subject};
-use crate::verdict::{EpochContext, Judgement, Plain, Reason, Subjects, UNKNOWN, Verdict};
+use crate::report::{CheckTotals, Pause, Subject, is_gap};
+use crate::verdict::{
+    Closing, EpochContext, Judgement, Plain, Reason, Subjects, UNKNOWN, Verdict, Why,
+};
 
 /// One verdict, as the author of a check wants to see it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -58,6 +61,10 @@ pub(super) struct Fold<'a> {
     pub(super) names: BTreeMap<SmolStr, SmolStr>,
     pub(super) histories: Histories,
     pub(super) pauses: Vec<Pause>,
+    /// How much of the system each epoch shows. Most epochs share theirs with the one before.
+    pub(super) presences: Vec<Arc<Presence>>,
+    /// Verdicts of the epoch under judgement: those that were reached, and those lost to gaps.
+    tally: (usize, usize),
     log: Vec<VerdictRow>,
 }
 
@@ -83,6 +90,8 @@ impl<'a> Fold<'a> {
             names: BTreeMap::new(),
             histories: Histories::default(),
             pauses: Vec::new(),
+            presences: Vec::new(),
+            tally: (0, 0),
             log: Vec::new(),
         }
     }
@@ -90,22 +99,39 @@ impl<'a> Fold<'a> {
     /// Adds what one check said about one epoch.
     pub(super) fn add(
         &mut self,
-        check: usize,
-        track: usize,
+        (check, track): (usize, usize),
         context: &EpochContext,
+        roll: &RollCall,
         judgement: Judgement,
     ) {
         let epoch = context.epoch;
         let severity = self.options.settings.severities.get(self.checks[check].code).copied();
         let time = context.time;
-        let placed =
-            PlacedVerdict { epoch, time, track, members: &[], severity, updated_details: None };
+        let placed = PlacedVerdict {
+            epoch,
+            time,
+            track,
+            members: &[],
+            severity,
+            updated_details: None,
+            why: None,
+        };
+        let mut blame = Blame::new(roll, self.checks[check]);
+        for number in judgement.recreated.iter().filter_map(|subject| self.numbers.get(subject)) {
+            if self.intervals[check].get(number).is_some_and(Intervals::is_open) {
+                self.intervals[check].own(number).recreated(&placed);
+            }
+        }
         for (subject, verdict, members) in judgement.verdicts {
-            let verdict = self.unless_accepted(check, context, &subject, verdict);
+            let mut verdict = self.unless_accepted(check, context, &subject, verdict);
+            let why = match &mut verdict {
+                Verdict::Unknown { reason, hides, .. } => Some(blame.why(*reason, &subject, hides)),
+                _ => None,
+            };
             let updated_details = judgement.updated_details.get(&*subject);
-            let placed = PlacedVerdict { members: &members, updated_details, ..placed };
+            let placed = PlacedVerdict { members: &members, updated_details, why, ..placed };
             let number = self.numbers.of(subject);
-            self.count(check, epoch, &[number], &verdict);
+            self.count(check, epoch, &[number], &verdict, why);
             let intervals = &mut self.intervals[check];
             match verdict {
                 Verdict::Finding(_) => intervals.own(number).add(&placed, verdict),
@@ -113,7 +139,7 @@ impl<'a> Fold<'a> {
             }
         }
         for (subjects, verdicts) in &judgement.plain {
-            self.add_plain(check, &placed, subjects, verdicts);
+            self.add_plain(check, &placed, (subjects, verdicts), &mut blame);
         }
         self.names.extend(judgement.names);
         for allowed in judgement.exceptions {
@@ -124,7 +150,7 @@ impl<'a> Fold<'a> {
             epochs.insert(epoch);
             subjects.insert(subject);
         }
-        self.add_left_out(check, context, judgement.others);
+        self.add_left_out(check, context, judgement.others, &mut blame);
     }
 
     /// Adds the verdicts on the subjects of a table, those that follow each other and are equal at once.
@@ -132,16 +158,20 @@ impl<'a> Fold<'a> {
         &mut self,
         check: usize,
         placed: &PlacedVerdict<'_>,
-        subjects: &Subjects,
-        verdicts: &[Option<Plain>],
+        (subjects, verdicts): (&Subjects, &[Option<Plain>]),
+        blame: &mut Blame<'_>,
     ) {
         let mut rest = &self.numbers.of_table(subjects)[..];
         for equal in verdicts.chunk_by(PartialEq::eq) {
             let (Some(numbers), Some(plain)) = (rest.split_off(..equal.len()), equal[0]) else {
                 continue;
             };
+            if let Plain::Unknown(reason) = plain {
+                self.add_blamed(check, placed.epoch, (reason, blame), numbers);
+                continue;
+            }
             let verdict = Verdict::from(plain);
-            self.count(check, placed.epoch, numbers, &verdict);
+            self.count(check, placed.epoch, numbers, &verdict, None);
             for number in numbers {
                 self.intervals[check]
                     .step(*number, verdict.word(), |of| of.add(placed, plain.into()));
@@ -150,7 +180,13 @@ impl<'a> Fold<'a> {
     }
 
     /// Adds the subjects on which a check gave no verdict. `others` is why they may still exist.
-    fn add_left_out(&mut self, check: usize, context: &EpochContext, others: Option<Reason>) {
+    fn add_left_out(
+        &mut self,
+        check: usize,
+        context: &EpochContext,
+        others: Option<Reason>,
+        blame: &mut Blame<'_>,
+    ) {
         let epoch = context.epoch;
         // Without a header nobody knows whom the collector missed.
         let lost = context.header_lost.then_some(Reason::MembershipUnknown);
@@ -160,12 +196,12 @@ impl<'a> Fold<'a> {
             let is_server = |number| matches!(self.numbers.subject(number), Subject::Server { .. });
             let hidden = self.intervals[check]
                 .those(&|number, of| of.may_exist_in(epoch) && !(stands_in && is_server(number)));
-            self.add_unknowns(check, epoch, reason, &hidden);
+            self.add_blamed(check, epoch, (reason, blame), &hidden);
         }
         // An open finding does not end because the check gave no verdict on its subject.
         let open =
             self.intervals[check].with_findings(&|of| of.is_open() && !of.is_judged_in(epoch));
-        self.add_unknowns(check, epoch, Reason::NotSeen, &open);
+        self.add_unknowns(check, epoch, Reason::NotSeen.into(), &open);
     }
 
     /// A finding that the configuration accepts is an exception. Others stay findings.
@@ -183,12 +219,12 @@ impl<'a> Fold<'a> {
         let Some((kind, reason)) = accepted else { return verdict };
         let allowed = (kind, subject.clone(), reason);
         self.exceptions.entry((check, allowed)).or_default().insert(context.epoch);
-        Verdict::NotApplicable(None)
+        Verdict::NotApplicable(Some(Closing::ended("the configuration accepts it")))
     }
 
     /// No verdict of a check counts in this epoch, for a reason that is true of all its subjects.
     pub(super) fn not_judged(&mut self, check: usize, epoch: usize, reason: Reason) {
-        self.add_unknowns(check, epoch, reason, &self.intervals[check].those(&|_, _| true));
+        self.add_unknowns(check, epoch, reason.into(), &self.intervals[check].those(&|_, _| true));
     }
 
     /// Nothing was recorded between two epochs for unusually long.
@@ -202,7 +238,14 @@ impl<'a> Fold<'a> {
     }
 
     /// Adds what ran in an epoch, after all checks judged it.
-    pub(super) fn end_epoch(&mut self, track: usize, joins: &Joins, context: &EpochContext) {
+    pub(super) fn end_epoch(
+        &mut self,
+        track: usize,
+        joins: &Joins,
+        context: &EpochContext,
+        presence: Presence,
+    ) {
+        self.add_presence(presence);
         self.numbers.end_epoch();
         self.intervals.iter_mut().for_each(BySubject::end_epoch);
         let down = self.checks.iter().position(|check| check.code == SERVICE_DOWN);
@@ -215,37 +258,100 @@ impl<'a> Fold<'a> {
         });
     }
 
-    fn add_unknowns(&mut self, check: usize, epoch: usize, reason: Reason, subjects: &[Number]) {
-        let intervals = &mut self.intervals[check];
-        for number in subjects {
-            intervals.step(*number, UNKNOWN, |of| of.not_judged(epoch, reason));
+    fn add_presence(&mut self, mut presence: Presence) {
+        let (reached, missing) = std::mem::take(&mut self.tally);
+        if presence.is_full() && missing > reached {
+            presence.lacks.push(Lack::Verdicts { missing, all: reached + missing });
         }
-        if !subjects.is_empty() {
-            self.count(check, epoch, subjects, &Plain::Unknown(reason).into());
+        let same = self.presences.last().filter(|last| ***last == presence).cloned();
+        self.presences.push(same.unwrap_or_else(|| Arc::new(presence)));
+    }
+
+    /// Adds subjects that a check could not judge for one reason, each with the true one.
+    fn add_blamed(
+        &mut self,
+        check: usize,
+        epoch: usize,
+        (reason, blame): (Reason, &mut Blame<'_>),
+        subjects: &[Number],
+    ) {
+        let mut by_why: BTreeMap<Why, Vec<Number>> = BTreeMap::new();
+        for number in subjects {
+            let why = blame.why(reason, self.numbers.subject(*number), &mut Vec::new());
+            by_why.entry(why).or_default().push(*number);
+        }
+        for (why, subjects) in by_why {
+            self.add_unknowns(check, epoch, why, &subjects);
         }
     }
 
-    /// Counts the same verdict on some subjects.
-    fn count(&mut self, check: usize, epoch: usize, subjects: &[Number], verdict: &Verdict) {
+    fn add_unknowns(&mut self, check: usize, epoch: usize, why: Why, subjects: &[Number]) {
+        let intervals = &mut self.intervals[check];
+        for number in subjects {
+            intervals.step(*number, UNKNOWN, |of| of.not_judged(epoch, why));
+        }
+        if !subjects.is_empty() {
+            self.count_unknown(check, epoch, subjects, why, &[]);
+        }
+    }
+
+    /// Counts the same verdict on some subjects, and `why` in place of its reason.
+    fn count(
+        &mut self,
+        check: usize,
+        epoch: usize,
+        subjects: &[Number],
+        verdict: &Verdict,
+        why: Option<Why>,
+    ) {
         let totals = &mut self.totals[check];
-        let (total, reason) = match verdict {
-            Verdict::Ok(_) => (&mut totals.ok, None),
-            Verdict::Finding(_) => (&mut totals.finding, None),
-            Verdict::NotApplicable(_) => (&mut totals.not_applicable, None),
+        let total = match verdict {
+            Verdict::Ok(_) => &mut totals.ok,
+            Verdict::Finding(_) => &mut totals.finding,
+            Verdict::NotApplicable(_) => &mut totals.not_applicable,
             Verdict::Unknown { reason, hides, .. } => {
-                let cause = Cause { check, reason: *reason, hides: self.unknowns.hides(hides) };
-                self.unknowns.add(cause, subjects, epoch);
-                (&mut totals.unknown, Some(reason.name()))
+                let why = why.unwrap_or((*reason).into());
+                return self.count_unknown(check, epoch, subjects, why, hides);
             }
         };
         *total += subjects.len();
+        if !matches!(verdict, Verdict::NotApplicable(_)) {
+            self.tally.0 += subjects.len();
+        }
+        self.add_to_log(check, epoch, subjects, (verdict.word(), None));
+    }
+
+    fn count_unknown(
+        &mut self,
+        check: usize,
+        epoch: usize,
+        subjects: &[Number],
+        why: Why,
+        hides: &[Subject],
+    ) {
+        let cause = Cause { check, reason: why, hides: self.unknowns.hides(hides) };
+        self.unknowns.add(cause, subjects, epoch);
+        self.totals[check].unknown += subjects.len();
+        if is_gap(why.name()) {
+            self.tally.1 += subjects.len();
+        }
+        self.add_to_log(check, epoch, subjects, (UNKNOWN, Some(why.name())));
+    }
+
+    fn add_to_log(
+        &mut self,
+        check: usize,
+        epoch: usize,
+        subjects: &[Number],
+        (verdict, reason): (&'static str, Option<&'static str>),
+    ) {
         if self.options.keep_verdicts {
             self.log.extend(subjects.iter().map(|number| VerdictRow {
                 system: String::new(),
                 epoch,
                 code: self.checks[check].code,
                 subject: self.numbers.subject(*number).clone(),
-                verdict: verdict.word(),
+                verdict,
                 reason,
             }));
         }

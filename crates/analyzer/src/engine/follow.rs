@@ -16,6 +16,7 @@ use super::intervals::Intervals;
 use super::judge::{GENERATION, cache};
 use super::observe::observe;
 use super::options::{Checks, Options};
+use super::overview::Caveat;
 use super::range::Range;
 use super::report::{order, show_name};
 use super::timeline::{Timeline, Track};
@@ -133,7 +134,7 @@ impl<'a> Follower<'a> {
 
     /// The findings that last as a report, for outputs that show the present.
     pub fn report(&self, last: &EpochRow) -> Report {
-        let system = SystemReport {
+        let mut system = SystemReport {
             system: self.timeline.label.clone(),
             headline: Headline::default(),
             events: Vec::new(),
@@ -149,6 +150,8 @@ impl<'a> Follower<'a> {
             pauses: Vec::new(),
             coverage: Vec::new(),
         };
+        let caveat = Caveat::of(&system, &self.timeline.fold.presences, 0).sentences(&[]);
+        system.headline = Headline { says: caveat.clone(), caveat, ..Headline::default() };
         super::report_of(self.options, vec![system], Vec::new(), Vec::new())
     }
 
@@ -251,6 +254,7 @@ impl Fold<'_> {
         self.exceptions.clear();
         self.unseen.clear();
         self.pauses.clear();
+        self.presences.drain(..self.presences.len().saturating_sub(1));
         self.histories = overview::Histories::default();
     }
 }

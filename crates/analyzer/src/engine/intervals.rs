@@ -9,7 +9,7 @@ use serde_json::Value;
 use smol_str::SmolStr;
 
 use crate::report::{Change, Closed, Gap, Moment, Opened, Severity, VerdictRun, rfc3339};
-use crate::verdict::{Closing, FindingDraft, Reason, UNKNOWN, Verdict};
+use crate::verdict::{Closing, FindingDraft, UNKNOWN, Verdict, Why};
 
 /// Reason of a gap that is a step between two epochs.
 pub(super) const NOT_RECORDED: &str = "not_recorded";
@@ -31,6 +31,8 @@ pub(super) struct PlacedVerdict<'a> {
     pub(super) severity: Option<Severity>,
     /// New details for the open interval, if the verdict is no finding.
     pub(super) updated_details: Option<&'a Value>,
+    /// The reason to report in place of the one that the check gave.
+    pub(super) why: Option<Why>,
 }
 
 /// The intervals of one subject.
@@ -135,22 +137,32 @@ impl Intervals {
                     self.close(placed, closing);
                 }
                 self.update_details(placed);
-                self.add_gap(placed.epoch, placed.epoch, reason.name());
+                self.add_gap(
+                    placed.epoch,
+                    placed.epoch,
+                    placed.why.unwrap_or(reason.into()).name(),
+                );
                 Last::Other
             }
             Verdict::NotApplicable(closes) => {
-                if let Some(closing) = closes {
-                    self.close(placed, closing);
+                if self.is_open() {
+                    let no_longer = || Closing::ended("the check no longer applies to it");
+                    self.close(placed, closes.unwrap_or_else(no_longer));
                 }
                 Last::Other
             }
         };
     }
 
+    /// The subject was deleted, and the next verdict is on a new one of the same name.
+    pub(super) fn recreated(&mut self, placed: &PlacedVerdict<'_>) {
+        self.close(placed, Closing::ended("it was deleted and recreated"));
+    }
+
     /// Adds an epoch in which the check gave no verdict on the subject.
-    pub(super) fn not_judged(&mut self, epoch: usize, reason: Reason) {
+    pub(super) fn not_judged(&mut self, epoch: usize, why: Why) {
         self.add_to_run(epoch, UNKNOWN);
-        self.add_gap(epoch, epoch, reason.name());
+        self.add_gap(epoch, epoch, why.name());
         self.last = Last::Other;
     }
 

@@ -8,6 +8,7 @@
 //! | `observe` | decodes and joins the epoch, and lets each check take its facts from it |
 //! | `judge` | does that for the epochs of a recording, several at a time |
 //! | `follow` | does it for epochs that come one by one |
+//! | `roll` | finds out which servers answered, and why others are missing |
 //! | `timeline` | lets the checks judge these facts, one epoch after the other |
 //! | `fold` | turns verdicts into intervals, by the `numbers` of their subjects |
 //! | `report` | makes the report of a system from its intervals and gaps |
@@ -31,6 +32,7 @@ mod overview;
 mod prefetch;
 mod range;
 mod report;
+mod roll;
 mod stale;
 mod timeline;
 mod unknowns;

@@ -15,6 +15,7 @@ use rayon::prelude::*;
 use super::blame::{Blame, noted_causes};
 use super::coverage::Requests;
 use super::overview::Joins;
+use super::roll::Replies;
 use crate::check::{Check, Opaque, Scan};
 use crate::settings::{CheckSettings, Settings};
 use crate::verdict::{EpochContext, Judgement, Judging};
@@ -31,6 +32,8 @@ pub(super) struct Observed {
     pub(super) requests: Requests,
     /// The gaps that no server is to blame for.
     pub(super) blame: Blame,
+    /// How they went for each server.
+    pub(super) replies: Replies,
     /// What could not be used.
     pub(super) problems: Vec<Problem>,
 }
@@ -95,6 +98,7 @@ pub(super) fn observe(
         joins: of_most,
         requests: Requests::of(&epoch, &wanted),
         blame: Blame::of(&epoch, index.was_interrupted(&epoch)),
+        replies: Replies::of(&epoch, &View::new(&epoch, all, &joins), checks),
         epoch: summarize(index, &epoch, context),
         problems: index.problems.iter().cloned().chain(problems).collect(),
     };

@@ -10,7 +10,7 @@ use smol_str::SmolStr;
 use super::findings::{Epochs, findings};
 use super::fold::Fold;
 use super::intervals::Intervals;
-use super::overview;
+use super::overview::{self, Caveat};
 use super::range::Range;
 use super::unknowns::MAX_SUBJECTS;
 use crate::report::{
@@ -49,7 +49,9 @@ impl Fold<'_> {
         let rest = (self.numbers, self.intervals, self.unknowns);
         pool.spawn(move || drop(rest));
         show_names(&mut report, &self.names);
-        overview::complete(&mut report);
+        let covered = range.runs(&(0..report.epochs.len()).collect());
+        let caveat = covered.last().map(|[_, last]| Caveat::of(&report, &self.presences, *last));
+        overview::complete(&mut report, &caveat.unwrap_or_default());
         report
     }
 

@@ -5,6 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use nats_hindsight_model::clocks::Clocks;
+use nats_hindsight_model::clusters::ClusterTracker;
 use nats_hindsight_model::intake;
 use rayon::ThreadPool;
 use rayon::prelude::*;
@@ -13,6 +14,7 @@ use super::coverage::Coverage;
 use super::fold::{Fold, VerdictRow};
 use super::observe::{CheckOutput, EpochSummary, Observed};
 use super::options::{Checks, Options};
+use super::roll::RollCall;
 use crate::check::{Check, Opaque, Scan};
 use crate::pace::Pace;
 use crate::report::{EpochRow, Problem, SystemReport, rfc3339};
@@ -44,6 +46,8 @@ pub(super) struct Track {
     /// The state of each check that follows the sequence.
     states: Vec<Option<Opaque>>,
     clocks: Clocks,
+    /// Remembers the servers of earlier epochs, for the roll call.
+    tracker: ClusterTracker,
     /// Index of its last epoch.
     last: Option<usize>,
     pace: Pace,
@@ -56,7 +60,13 @@ impl Track {
             Scan::Epoch(_) => None,
         };
         let states = checks.iter().map(state).collect();
-        Self { states, clocks: Clocks::default(), last: None, pace }
+        Self {
+            states,
+            clocks: Clocks::default(),
+            tracker: ClusterTracker::default(),
+            last: None,
+            pace,
+        }
     }
 
     /// Compares the servers' clocks with those of the previous epoch, and returns whether they
@@ -111,7 +121,7 @@ impl<'a> Timeline<'a> {
 
     /// Lets all checks judge the next epoch.
     pub(super) fn judge(&mut self, observed: Observed, track: usize) -> EpochRow {
-        let Observed { epoch, outputs, joins, requests, blame, problems } = observed;
+        let Observed { epoch, outputs, joins, requests, blame, replies, problems } = observed;
         let context = epoch.context;
         self.add_problems(&problems, &epoch);
         self.coverage.add(context.epoch, &requests);
@@ -122,6 +132,10 @@ impl<'a> Timeline<'a> {
             self.fold.not_recorded(last, context.epoch, context.since_previous_ms());
         }
         let in_order = track_state.advance(epoch.clocks);
+        let census = joins.census.as_deref();
+        let clusters = census.map(|census| track_state.tracker.next_epoch(census, context.time));
+        let servers = census.map(|census| &**census).zip(clusters.as_deref());
+        let roll = RollCall::of(replies, servers, context.time);
         // Checks do not depend on each other, so they judge in parallel.
         let judgements: Vec<Option<Judgement>> = outputs
             .into_par_iter()
@@ -137,12 +151,12 @@ impl<'a> Timeline<'a> {
             .collect();
         for (check, judgement) in judgements.into_iter().enumerate() {
             match judgement {
-                Some(judgement) => self.add(check, track, &context, judgement),
+                Some(judgement) => self.add((check, track), &context, &roll, judgement),
                 None if in_order => self.fold.not_judged(check, context.epoch, Reason::CheckFailed),
                 None => self.fold.not_judged(check, context.epoch, Reason::OutOfOrder),
             }
         }
-        self.fold.end_epoch(track, &joins, &context);
+        self.fold.end_epoch(track, &joins, &context, roll.into_presence());
         EpochRow {
             index: context.epoch,
             uuid: epoch.uuid,
@@ -153,11 +167,17 @@ impl<'a> Timeline<'a> {
         }
     }
 
-    fn add(&mut self, check: usize, track: usize, context: &EpochContext, judgement: Judgement) {
+    fn add(
+        &mut self,
+        (check, track): (usize, usize),
+        context: &EpochContext,
+        roll: &RollCall,
+        judgement: Judgement,
+    ) {
         let label = Some(self.label.as_str());
         let problems = judgement.problems.iter();
         self.problems.extend(problems.map(|(kind, text)| Problem::new(kind, text.clone(), label)));
-        self.fold.add(check, track, context, judgement);
+        self.fold.add((check, track), context, roll, judgement);
     }
 
     fn add_problems(&mut self, problems: &[intake::Problem], epoch: &EpochSummary) {

@@ -10,7 +10,7 @@ use super::numbers::{Number, Numbers};
 use super::range::Range;
 use crate::check::Check;
 use crate::report::{BlindSpot, Subject, Unknown, runs};
-use crate::verdict::Reason;
+use crate::verdict::{Reason, Why};
 
 /// Most subjects listed in one group.
 pub(super) const MAX_SUBJECTS: usize = 20;
@@ -20,7 +20,7 @@ pub(super) const MAX_SUBJECTS: usize = 20;
 pub(super) struct Cause {
     /// Position of the check.
     pub(super) check: usize,
-    pub(super) reason: Reason,
+    pub(super) reason: Why,
     pub(super) hides: Hides,
 }
 
@@ -108,7 +108,7 @@ impl Unknowns {
         numbers: &Numbers,
         range: &Range,
     ) -> Vec<BlindSpot> {
-        let mut causes: BTreeMap<(Reason, Option<&Subject>), Hidden> = BTreeMap::new();
+        let mut causes: BTreeMap<(Why, Option<&Subject>), Hidden> = BTreeMap::new();
         for (Cause { check, reason, hides }, subjects) in &self.by_cause {
             for (epochs, subjects) in by_epochs(subjects, range) {
                 let cause = |number: &Number| cause_of(*reason, &hides.0, numbers.subject(*number));
@@ -159,17 +159,15 @@ fn first(subjects: &[Number], numbers: &Numbers) -> Vec<Subject> {
     first.into_iter().cloned().collect()
 }
 
-/// Why a subject is not judged. A server that did not answer is the cause itself, unless others hide it.
-fn cause_of<'a>(
-    reason: Reason,
-    hides: &[Subject],
-    subject: &'a Subject,
-) -> (Reason, Option<&'a Subject>) {
-    if !matches!(reason, Reason::ServerSilent | Reason::NoPeer) {
-        return (reason, None);
-    }
+/// Why a subject is not judged. A server without a reply is the cause itself, unless others hide it.
+fn cause_of<'a>(why: Why, hides: &[Subject], subject: &'a Subject) -> (Why, Option<&'a Subject>) {
+    let why = match why {
+        Why::Of(Reason::ServerSilent | Reason::NoPeer) => Why::SILENT,
+        Why::Of(_) => return (why, None),
+        of_server => of_server,
+    };
     let is_cause = hides.is_empty() && matches!(subject, Subject::Server { .. });
-    (Reason::ServerSilent, is_cause.then_some(subject))
+    (why, is_cause.then_some(subject))
 }
 
 /// Everything that one cause hides.
@@ -191,7 +189,7 @@ impl Hidden {
 
     fn into_report(
         mut self,
-        reason: Reason,
+        reason: Why,
         by: Option<&Subject>,
         checks: &[&'static Check],
         numbers: &Numbers,

@@ -160,13 +160,13 @@ impl Claim {
         self.sure("in_part", because)
     }
 
-    /// If so many members did not answer, they could change it.
+    /// If there is no reply of so many members, they could change it.
     #[must_use]
     pub fn in_part_if_silent(self, count: usize) -> Self {
         match count {
             0 => self,
-            1 => self.in_part("1 member did not answer"),
-            count => self.in_part(format!("{count} members did not answer")),
+            1 => self.in_part("1 member was not checked"),
+            count => self.in_part(format!("{count} members were not checked")),
         }
     }
 

@@ -40,9 +40,14 @@ const TOO_EARLY: [&str; 2] = ["first_epoch", "history_short"];
 /// Reasons that a recording with more requests would cure.
 const NOT_ASKED: [&str; 2] = ["not_asked", "connections_selected"];
 
+/// Reasons that lie in the kind of input, however complete it is: only the collector times replies.
+const NOT_RECORDABLE: [&str; 1] = ["clock_untimed"];
+
 /// Whether a reason tells of a gap in the recording. Nobody misses what nobody asked for.
-fn is_gap(reason: &str) -> bool {
-    !TOO_EARLY.contains(&reason) && !NOT_ASKED.contains(&reason)
+pub(crate) fn is_gap(reason: &str) -> bool {
+    !TOO_EARLY.contains(&reason)
+        && !NOT_ASKED.contains(&reason)
+        && !NOT_RECORDABLE.contains(&reason)
 }
 
 /// One cause of missing judgements, and all checks and subjects that it affects.

@@ -10,6 +10,7 @@ use super::claim::{Certainty, Claim};
 use super::sentence::Sentence;
 use super::severity::Severity;
 use super::subject::Subject;
+use crate::verdict::Why;
 
 /// An interval of epochs in which a check found something wrong with a subject.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
@@ -46,7 +47,8 @@ pub struct Finding {
     pub opened: Opened,
     /// Last epoch in which it was seen.
     pub last_seen: Moment,
-    /// When and how it ended; null while open.
+    /// When and how it ended; null if no epoch shows an end. Only if `last_seen` is the last epoch
+    /// is it known to be still so.
     pub closed: Option<Closed>,
     /// Verdicts of the check on this subject in all epochs, with equal ones in a row as one run.
     pub verdicts: Vec<VerdictRun>,
@@ -76,6 +78,13 @@ pub struct Finding {
 }
 
 impl Finding {
+    /// Whether the last epoch has the finding. One that is not closed may only have been out of sight
+    /// since [`Self::last_seen`].
+    pub fn is_current(&self) -> bool {
+        let last = self.verdicts.last().map(|run| run.1);
+        self.closed.is_none() && last.is_none_or(|last| last == self.last_seen.epoch)
+    }
+
     /// Severity at the end while it is open, else the worst it had.
     pub(crate) fn weight(&self) -> Severity {
         if self.closed.is_none() { self.severity } else { self.worst_severity }
@@ -167,6 +176,13 @@ pub struct Gap {
     pub to: usize,
     /// Stable name of the reason; `not_recorded` for a step.
     pub reason: String,
+}
+
+impl Gap {
+    /// The reason in one sentence.
+    pub fn text(&self) -> &str {
+        Why::by_name(&self.reason).map_or(&self.reason, |why| why.text())
+    }
 }
 
 /// What a finding looked like from an epoch on.

@@ -24,6 +24,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 pub use claim::{Certainty, Claim, Phrase, Verb};
+pub(crate) use coverage::is_gap;
 pub use coverage::{BlindSpot, CheckTotals, CoverageGap, CoverageRow, Exception, Unknown, Unseen};
 pub(crate) use digest::digest;
 pub use digest::fingerprint;

@@ -13,13 +13,17 @@ use super::severity::Severity;
 /// What to know first about a system.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Headline {
-    /// The worst that is open, or else the worst that is over.
+    /// The first line: the worst that is open, or else the worst that is over, together with what
+    /// `caveat` says.
     pub says: Sentence,
+    /// Known servers that are missing at the end, and large parts of the system that could not be
+    /// checked. Empty if there are none: only then is a report without findings an all-clear.
+    pub caveat: Sentence,
     /// What else is open.
     pub also: Sentence,
     /// Severity of what it says; null if nothing is wrong.
     pub severity: Option<Severity>,
-    /// Whether it is open at the end of the recording.
+    /// Whether no epoch shows that it is over. `since` says whether the last epoch still has it.
     pub open: bool,
     /// When it began, and whether it is over.
     pub since: Sentence,
@@ -30,7 +34,8 @@ pub struct Headline {
     pub first_step: Sentence,
     /// What the recording does not show, one sentence each.
     pub not_seen: Vec<Sentence>,
-    /// Whether all epochs are complete and no judgement is missing. Only then nothing wrong is good news.
+    /// Whether all epochs are complete, no judgement is missing and there is no `caveat`.
+    /// Only then nothing wrong is good news.
     pub complete: bool,
     /// What was recorded.
     pub looked_at: Sentence,
@@ -59,6 +64,13 @@ pub struct EventRow<'a> {
     pub is_effect: bool,
 }
 
+impl Line {
+    /// Whether the last epoch has its findings.
+    pub fn is_current(&self) -> bool {
+        self.open && self.last_seen.is_none()
+    }
+}
+
 impl Event {
     pub fn each_row(&self) -> impl Iterator<Item = EventRow<'_>> {
         let rows = self.rows.iter().zip(&self.lines).enumerate();
@@ -75,8 +87,10 @@ pub struct Line {
     pub code: &'static str,
     /// Severity at the end if open, else the worst it had.
     pub severity: Severity,
-    /// Whether it is open at the end of the recording.
+    /// Whether no epoch shows that it is over.
     pub open: bool,
+    /// When it was last seen, if it is open and the last epoch could not judge it; otherwise null.
+    pub last_seen: Option<Moment>,
     /// How often it happened to each subject; 1 if that differs.
     pub times: usize,
     /// When it last began. If that was at several times, this is the first of them.

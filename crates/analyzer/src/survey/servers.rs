@@ -65,9 +65,10 @@ pub(super) fn servers(epoch: &Epoch, interrupted: bool) -> (Servers, Servers) {
         };
         add_outcome(survey, capture.endpoint.as_str(), &capture.status);
     }
-    // A server that has gone is not a gap in the coverage.
+    // A server that has gone is not a gap in the coverage, and one that was not asked is not silent.
+    let harmless = [Status::NoResponders, Status::Skipped];
     silent.retain(|_, survey| {
-        survey.answers.values().any(|status| status != Status::NoResponders.as_str())
+        survey.answers.values().any(|status| harmless.iter().all(|other| status != other.as_str()))
     });
     for (id, survey) in &mut silent {
         add_name(epoch, id, survey);

@@ -152,6 +152,8 @@ pub struct Judgement {
     pub(crate) verdicts: Vec<(Arc<Subject>, Verdict, Vec<SmolStr>)>,
     /// Further verdicts, by the place of the subject in its table.
     pub(crate) plain: Vec<(Subjects, Vec<Option<Plain>>)>,
+    /// Subjects that are another stream or consumer than the one of this name before.
+    pub(crate) recreated: Vec<Arc<Subject>>,
     pub(crate) problems: Vec<(&'static str, String)>,
     pub(crate) exceptions: Vec<(&'static str, Subject, String)>,
     pub(crate) names: BTreeMap<SmolStr, SmolStr>,

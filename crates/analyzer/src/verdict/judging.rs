@@ -93,7 +93,13 @@ impl<'a> Judging<'a> {
         self.add(subject, Verdict::Unknown { reason, hides, closes: Some(Closing::cured()) });
     }
 
-    /// The check does not apply to the subject.
+    /// The subject was deleted and created again. An open finding ends, whatever the verdict on the
+    /// new one is.
+    pub(crate) fn recreated(&mut self, subject: &Arc<Subject>) {
+        self.judgement.recreated.push(Arc::clone(subject));
+    }
+
+    /// The check does not apply to the subject. An open finding ends.
     pub fn not_applicable(&mut self, subject: impl Into<Arc<Subject>>) {
         self.add(subject, Verdict::NotApplicable(None));
     }

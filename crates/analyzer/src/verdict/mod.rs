@@ -4,6 +4,7 @@ mod fact;
 mod judgement;
 mod judging;
 mod reason;
+mod why;
 
 pub use crate::report::{Claim, Phrase, Verb};
 pub use fact::{Citation, Fact, entry};
@@ -13,3 +14,4 @@ pub use judgement::{
 pub(crate) use judgement::{Plain, Subjects, UNKNOWN};
 pub use judging::Judging;
 pub use reason::Reason;
+pub(crate) use why::Why;

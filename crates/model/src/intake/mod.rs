@@ -36,6 +36,7 @@ use nats_hindsight_snapshot::format::Limits;
 
 use crate::order::Order as _;
 
+pub(crate) use archive::GATHERER;
 pub use digest::Inputs;
 pub use error::IntakeError;
 pub use index::EpochIndex;

@@ -123,7 +123,7 @@ pub(super) fn finding(system: &SystemReport, line: &Line, axis: &Axis) -> Markup
     let is_bad = |mark: &&Mark| !matches!(mark.2, "ok" | "unknown");
     let paused = |epoch: usize| system.pauses.iter().any(|pause| pause.after == epoch);
     let word = line.severity.as_str();
-    let open_end = marks.last().is_some_and(|mark| mark.2 != "ok") && line.open;
+    let open_end = marks.last().is_some_and(|mark| mark.2 != "ok") && line.is_current();
     let open_start = marks.first().as_ref().is_some_and(is_bad);
     let shapes = html! {
         @for (at, mark) in marks.iter().enumerate() {

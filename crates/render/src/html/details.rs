@@ -27,7 +27,7 @@ pub(super) fn finding(report: &Report, system: &SystemReport, finding: &Finding)
                     dt { "Began" } dd { (began(&finding.opened)) }
                     @match &finding.closed {
                         Some(closed) => { dt { "Ended" } dd { (plain::shown(&ended(closed, &finding.last_seen))) } }
-                        None => { dt { "Now" } dd { "open, last seen " (second_beside(&finding.last_seen.time, &finding.opened.moment.time)) } }
+                        None => { dt { "Now" } dd { @if finding.is_current() { "open, last seen " } @else { "not known; last seen at " } (second_beside(&finding.last_seen.time, &finding.opened.moment.time)) } }
                     }
                     dt { "Sure" } dd { (finding.sure.level.replace('_', " ")) ": " (plain::shown(&finding.sure.because)) }
                 }

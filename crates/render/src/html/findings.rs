@@ -71,7 +71,7 @@ pub(super) fn section<'a>(
                 span { "What was recorded" }
                 (bars::epochs(system, axis))
                 span class="soft" {
-                    @if incomplete == 0 { "all complete" } @else { (incomplete) " incomplete" }
+                    @if incomplete == 0 { @if system.headline.caveat.is_empty() { "all complete" } @else { "part of the system" } } @else { (incomplete) " incomplete" }
                 }
             }
             (changes)
@@ -100,7 +100,7 @@ fn fold(rows: &[Row<'_>], most: usize, what: &str, row: impl Fn(&Row<'_>) -> Mar
 /// The script shows these; without it they would do nothing.
 fn filter(system: &SystemReport) -> Markup {
     let lines = || system.events.iter().flat_map(|event| &event.lines);
-    let open = lines().filter(|line| line.open).count();
+    let open = lines().filter(|line| line.is_current()).count();
     html! {
         form class="filter" hidden {
             input type="search" placeholder="Filter: server, service, check…" aria-label="Filter";
@@ -158,12 +158,13 @@ fn draw(
     }
 }
 
-/// When it last ended, or when it last began if it is open.
+/// When it last ended, was last seen, or last began if it is open.
 fn when(line: &Line, end: &str) -> Markup {
     html! {
-        @match &line.until {
-            Some(until) => { "until " (minute_beside(&until.time, end)) }
-            None => {
+        @match (&line.until, &line.last_seen) {
+            (Some(until), _) => { "until " (minute_beside(&until.time, end)) }
+            (None, Some(seen)) => { "last seen at " (minute_beside(&seen.time, end)) }
+            (None, None) => {
                 b { "since" } " " @if line.last_good.is_none() { "≤ " } (minute_beside(&line.since.time, end))
             }
         }
@@ -173,7 +174,7 @@ fn when(line: &Line, end: &str) -> Markup {
 /// The words that the filter looks at, in lower case.
 fn search_words(findings: &[&Finding], line: &Line) -> String {
     let mut words = vec![line.severity.as_str().to_owned(), line.says.to_string()];
-    if line.open {
+    if line.is_current() {
         words.push("open".to_owned());
     }
     for finding in findings.iter().take(NAMED) {

@@ -16,6 +16,7 @@ use base64::engine::general_purpose::STANDARD;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use sha2::{Digest, Sha256};
 
+use crate::overview;
 use axis::Axis;
 pub use changes::Changed;
 use nats_hindsight_analyzer::plain;
@@ -37,7 +38,7 @@ pub fn render_with(report: &Report, changes: &[Changed]) -> String {
     let systems: Vec<&SystemReport> = report.worst_first.iter().filter_map(find).collect();
     let title = match systems.as_slice() {
         [only] => format!("{}: {}", only.system, only.headline.says),
-        several => count(several.len(), "system", "systems"),
+        several => overview::systems(several),
     };
     let page = html! {
         (DOCTYPE)
@@ -96,7 +97,7 @@ fn list(systems: &[&SystemReport]) -> Markup {
     html! {
         h1 {
             @if systems.is_empty() { "No epoch could be read." }
-            @else { (count(systems.len(), "system", "systems")) }
+            @else { (overview::systems(systems)) }
         }
         ul class="systems" {
             @for (at, system) in systems.iter().enumerate() {
@@ -161,6 +162,7 @@ fn facts(headline: &Headline, at: usize) -> Markup {
         return html! {
             (fact("Looked at", says(&headline.looked_at.capitalized())))
             (fact("Judged", says(&headline.judged.capitalized())))
+            @if !headline.first_step.is_empty() { (fact("Do first", says(&headline.first_step.capitalized()))) }
             (fact("Not seen", not_seen))
         };
     };

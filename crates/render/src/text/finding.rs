@@ -8,7 +8,6 @@ use crate::page;
 use crate::value::scalar;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Evidence, Finding, Gap, SystemReport};
-use nats_hindsight_analyzer::verdict::Reason;
 use nats_hindsight_analyzer::words::{
     at_least, at_most, began, between, clock, count, ended, epochs,
 };
@@ -61,7 +60,11 @@ pub(super) fn draw_short(canvas: &mut Canvas, finding: &Finding) {
 fn title(canvas: &mut Canvas, finding: &Finding) {
     let word = finding.severity.as_str().to_ascii_uppercase();
     let check = format!(" {} {}", finding.code, finding.slug);
-    let state = if finding.closed.is_some() { "closed" } else { "open" };
+    let state = match finding.closed {
+        Some(_) => "closed",
+        None if finding.is_current() => "open",
+        None => "end not known",
+    };
     let worst = if finding.worst_severity == finding.severity {
         String::new()
     } else {
@@ -95,7 +98,8 @@ fn time(canvas: &mut Canvas, system: &SystemReport, finding: &Finding) {
 
 fn still_open(finding: &Finding) -> String {
     let last = &finding.last_seen;
-    format!("open, last seen {} (epoch {})", clock(&last.time), last.epoch)
+    let state = if finding.is_current() { "open, last seen" } else { "not known; last seen at" };
+    format!("{state} {} (epoch {})", clock(&last.time), last.epoch)
 }
 
 /// How long it lasted at least, and at most if the previous epoch was good. An open finding may last
@@ -131,11 +135,7 @@ fn gap_in_words(gap: &Gap) -> String {
     if timeline::is_step(gap) {
         return format!("long gap between epochs {} and {}", gap.from, gap.to);
     }
-    let reason = match Reason::by_name(&gap.reason) {
-        Some(reason) => reason.text(),
-        None => &gap.reason,
-    };
-    format!("not known in {}: {reason}", epochs(&[[gap.from, gap.to]]))
+    format!("not known in {}: {}", epochs(&[[gap.from, gap.to]]), gap.text())
 }
 
 /// The changes of severity and key fields, if there are any.

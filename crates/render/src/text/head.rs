@@ -11,14 +11,19 @@ use nats_hindsight_analyzer::words::{between, clock, count, duration_ms, epochs}
 /// Ends the list of missing data if it does not fit.
 const MORE: &str = " ... (more below)";
 
-/// At most five lines. The last ones say what is missing.
+/// The caveats of the headlines, and at most five lines. The last ones say what is missing.
 pub(super) fn draw(canvas: &mut Canvas, report: &Report) {
+    for system in report.systems.iter().filter(|system| !system.headline.caveat.is_empty()) {
+        let label =
+            if report.systems.len() > 1 { format!("{}: ", system.system) } else { String::new() };
+        canvas.wrapped(0, Tone::Strong, &format!("{label}{}", system.headline.caveat));
+    }
     canvas.line(0, &[(Tone::Plain, &inputs(report))]);
     canvas.line(0, &[(Tone::Plain, &time_range(report))]);
     if report.systems.is_empty() {
         return;
     }
-    canvas.line(0, &[(Tone::Strong, &findings(report))]);
+    canvas.wrapped(0, Tone::Strong, &findings(report));
     let not_seen = format!("Not seen: {}.", not_seen(report).join("; "));
     let mut lines = wrap(&not_seen, COLUMNS);
     if lines.len() > 2 {
@@ -74,6 +79,9 @@ fn time_range(report: &Report) -> String {
 
 fn findings(report: &Report) -> String {
     let all: Vec<_> = report.systems.iter().flat_map(|system| &system.findings).collect();
+    if all.is_empty() && report.systems.iter().any(|system| !system.headline.caveat.is_empty()) {
+        return "No findings in the part that could be checked.".to_owned();
+    }
     if all.is_empty() {
         return "Found nothing wrong in what could be judged.".to_owned();
     }
@@ -86,8 +94,13 @@ fn findings(report: &Report) -> String {
         .filter(|(_, number)| *number > 0)
         .map(|(severity, number)| format!("{number} {}", severity.as_str()))
         .collect();
-    let open = all.iter().filter(|finding| finding.closed.is_none()).count();
-    format!("Found {}; {open} open at the end, {} closed.", words.join(", "), all.len() - open)
+    let open = all.iter().filter(|finding| finding.is_current()).count();
+    let closed = all.iter().filter(|finding| finding.closed.is_some()).count();
+    let unseen = match all.len() - open - closed {
+        0 => String::new(),
+        unseen => format!(" {unseen} last seen earlier,"),
+    };
+    format!("Found {}; {open} open at the end,{unseen} {closed} closed.", words.join(", "))
 }
 
 /// What is missing, so that no reader takes silence for good news.
@@ -105,7 +118,10 @@ fn not_seen(report: &Report) -> Vec<String> {
         parts.push(format!("{} below", count(report.problems.len(), "problem", "problems")));
     }
     if parts.is_empty() {
-        parts.push("nothing that was asked for is missing".to_owned());
+        let is_clear = report.systems.iter().all(|system| system.headline.caveat.is_empty());
+        parts.push(
+            if is_clear { "nothing that was asked for is missing" } else { "see above" }.to_owned(),
+        );
     }
     parts
 }

@@ -47,7 +47,7 @@ fn row([from, to, least, most]: [&str; 4]) -> String {
 fn draw_window(canvas: &mut Canvas, window: &Finding) {
     canvas.line(2, &[(Tone::Strong, &heading(&window.subject, COLUMNS - 2))]);
     let from = &window.opened.moment.time;
-    let to = window.closed.as_ref().map_or("open", |_| &window.last_seen.time);
+    let to = if window.is_current() { "open" } else { &window.last_seen.time };
     let lasted =
         |key: &str, bound: fn(i64) -> String| match window.details.get(key).and_then(Value::as_i64)
         {
@@ -59,6 +59,9 @@ fn draw_window(canvas: &mut Canvas, window: &Finding) {
     let most = lasted("lasted_at_most_s", no_more_than);
     canvas.line(INDENT, &[(Tone::Plain, &row([&moment(from), &moment(to), &least, &most]))]);
     sides(canvas, &window.details);
+    if window.closed.is_none() && !window.is_current() {
+        canvas.paragraph(INDENT, "last seen at that time; its end is not known");
+    }
     if !window.gaps.is_empty() {
         canvas.paragraph(INDENT, &format!("seen {}", seen(window)));
     }

@@ -49,6 +49,7 @@ fn mark(epoch: &EpochSurvey, endpoint: &str) -> (u8, char) {
         |status: &&String| matches!(status.as_str(), "ok" | "no_responders" | "not_supported");
     match (outcomes.keys().filter(good).count(), outcomes.contains_key("partial"), outcomes.len()) {
         (_, false, 0) => (1, '.'),
+        (0, false, 1) if outcomes.contains_key("skipped") => (1, '.'),
         (good, _, all) if good == all => (0, '+'),
         (0, false, _) => (3, '!'),
         _ => (2, '~'),
@@ -73,6 +74,7 @@ pub(super) fn by_server(canvas: &mut Canvas, epochs: &[EpochSurvey]) {
                 let cell = row.entry(endpoint).or_default();
                 match status.as_str() {
                     "ok" => cell.good += 1,
+                    "skipped" => {}
                     other => {
                         let epochs = cell.failed.entry(other.to_owned()).or_default();
                         epochs.insert(epoch.index);

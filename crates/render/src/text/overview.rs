@@ -69,7 +69,9 @@ fn rows(headline: &Headline) -> Vec<(&'static str, String)> {
     let not_seen = ("not seen", not_seen.join(". "));
     let Some(sure) = &headline.sure else {
         let (looked, judged) = (headline.looked_at.to_string(), headline.judged.to_string());
-        return vec![("looked", looked), ("judged", judged), not_seen];
+        let step = ("do first", headline.first_step.to_string());
+        let rows = [("looked", looked), ("judged", judged), step, not_seen];
+        return rows.into_iter().filter(|(_, text)| !text.is_empty()).collect();
     };
     let level = sure.level.replace('_', " ");
     vec![
@@ -192,10 +194,13 @@ impl Row<'_> {
     }
 }
 
-/// When it last began if it is open, else when it last ended.
+/// When it last ended, was last seen, or last began if it is open.
 fn when(line: &Line, end: &str) -> String {
     if let Some(until) = &line.until {
         return format!("until {}", minute_beside(&until.time, end));
+    }
+    if let Some(seen) = &line.last_seen {
+        return format!("last seen at {}", minute_beside(&seen.time, end));
     }
     let earlier = if line.last_good.is_none() { "≤" } else { "" };
     format!("since {earlier}{}", minute_beside(&line.since.time, end))
@@ -231,8 +236,13 @@ fn timeline(marks: &[Mark], columns: usize) -> String {
 fn draw_headlines(canvas: &mut Canvas, report: &Report, systems: &[SystemReport]) {
     let find = |label: &String| systems.iter().find(|system| system.system == *label);
     let widest = systems.iter().map(|system| plain::width(&system.system)).max().unwrap_or(0);
-    let open = systems.iter().filter(|system| system.headline.open).count();
-    let title = format!("{} systems, {open} with something open at the end", systems.len());
+    let is_open = |system: &&SystemReport| {
+        system.headline.open
+            && system.events.iter().flat_map(|event| &event.lines).any(Line::is_current)
+    };
+    let all = crate::overview::systems(&systems.iter().collect::<Vec<_>>());
+    let open = systems.iter().filter(is_open).count();
+    let title = format!("{all}, {open} with something open at the end");
     canvas.wrapped(0, Tone::Strong, &title);
     canvas.blank();
     let most = if systems.len() > BRIEF { 1 } else { usize::MAX };
@@ -248,6 +258,7 @@ fn draw_headlines(canvas: &mut Canvas, report: &Report, systems: &[SystemReport]
 fn draw_headline(canvas: &mut Canvas, system: &SystemReport, columns: usize, lines: usize) {
     let headline = &system.headline;
     let letter = match headline.severity {
+        Some(Severity::Info) if !headline.caveat.is_empty() => '?',
         Some(severity) => letter(severity),
         None if headline.complete => '.',
         None => '?',

@@ -3,9 +3,10 @@
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::time::Duration;
 
-use nats_hindsight_testkit::{System, V2_10, V2_15, free_port};
-use serde_json::Value;
+use nats_hindsight_testkit::{System, V2_10, V2_15, free_port, wait_until};
+use serde_json::{Value, json};
 
 use crate::deploying::Any;
 
@@ -16,21 +17,30 @@ fn script() -> Any<String> {
     Ok(block.split_once("```").ok_or("the script has no end")?.0.to_owned())
 }
 
+/// Runs the script in a folder, with these servers in its first line.
+fn fetch(home: &Path, servers: &[String]) -> Any<()> {
+    let script = script()?;
+    let (first, rest) = script.split_once('\n').ok_or("one line only")?;
+    assert!(first.starts_with("SERVERS="));
+    let path = home.join("fetch.sh");
+    fs::write(&path, format!("SERVERS=\"{}\"\n{rest}", servers.join(" ")))?;
+    Command::new("sh").arg(&path).current_dir(home).stdin(Stdio::null()).output()?;
+    Ok(())
+}
+
+/// Without the tool that the page is about, the script cannot work.
+fn has_curl() -> bool {
+    Command::new("curl").arg("--version").stdout(Stdio::null()).status().is_ok()
+}
+
 /// Runs the script against a server and a port without one. Returns the files without a JSON
 /// object.
 fn fetched(version: &str) -> Any<Vec<String>> {
     let system = System::builder().standalone("a1", version).jetstream().start()?;
     let home = tempfile::tempdir()?;
-    let script = script()?;
-    let (first, rest) = script.split_once('\n').ok_or("one line only")?;
-    assert!(first.starts_with("SERVERS="));
     let closed = format!("127.0.0.1:{}", free_port()?);
     let monitor = system.monitor_url("a1")?;
-    let servers = format!("SERVERS=\"{monitor} http://{closed}\"");
-    let path = home.path().join("fetch.sh");
-    fs::write(&path, format!("{servers}\n{rest}"))?;
-    let mut command = Command::new("sh");
-    command.arg(&path).current_dir(home.path()).stdin(Stdio::null()).output()?;
+    fetch(home.path(), &[monitor.clone(), format!("http://{closed}")])?;
     let errors = fs::read_to_string(home.path().join("captures-errors.txt"))?;
     assert_eq!(errors.lines().filter(|line| line.contains(&closed)).count(), 10, "{errors}");
     let run = fs::read_dir(home.path().join("captures"))?.next().ok_or("no run")??.path();
@@ -60,12 +70,49 @@ fn epochs(folder: &Path) -> Any<usize> {
 
 #[test]
 fn the_script_fetches_every_endpoint() -> Any<()> {
-    if Command::new("curl").arg("--version").stdout(Stdio::null()).status().is_err() {
-        // Without the tool that the page is about, the script cannot work.
+    if !has_curl() {
         return Ok(());
     }
     for version in [V2_10, V2_15] {
         assert_eq!(fetched(version)?, Vec::<String>::new(), "{version}");
+    }
+    Ok(())
+}
+
+/// Runs the script, and returns the exit code and the output of `analyze --require-coverage`.
+fn analyzed(servers: &[String]) -> Any<(Option<i32>, String)> {
+    let home = tempfile::tempdir()?;
+    fetch(home.path(), servers)?;
+    let mut command = Command::new(nats_hindsight_testkit::hindsight()?);
+    command.arg("analyze").arg(home.path().join("captures"));
+    let output = command.args(["--full", "--require-coverage", "--fail-on", "never"]).output()?;
+    Ok((output.status.code(), String::from_utf8([output.stdout, output.stderr].concat())?))
+}
+
+#[test]
+fn the_script_gives_a_complete_epoch_of_a_cluster() -> Any<()> {
+    if !has_curl() {
+        return Ok(());
+    }
+    for version in [V2_10, V2_15] {
+        let names = ["a1", "a2", "a3"];
+        let system = System::builder().cluster("A", &names, version).jetstream().start()?;
+        let mut client = system.client("a1", "APP")?;
+        client.subscribe("work")?;
+        client
+            .add_stream(&json!({ "name": "ORDERS", "subjects": ["orders"], "num_replicas": 3 }))?;
+        let urls =
+            names.iter().map(|name| system.monitor_url(name)).collect::<Result<Vec<_>, _>>()?;
+        // Leaders are elected and round trips are measured a moment after the start.
+        wait_until("the epoch is complete", Duration::from_mins(1), || {
+            match analyzed(&urls).map_err(|error| error.to_string())? {
+                (Some(0), report) if report.starts_with("Read 30 files: 1 epoch") => Ok(()),
+                (_, report) => Err(format!("{version}: {report}")),
+            }
+        })?;
+        let (code, report) = analyzed(&urls[..2])?;
+        assert!(report.starts_with("a3 is not included. 2 of 3 servers were checked."), "{report}");
+        assert!(code == Some(4) && !report.contains("did not answer"), "{report}");
     }
     Ok(())
 }

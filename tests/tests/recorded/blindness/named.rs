@@ -36,7 +36,7 @@ fn unrecorded<'a>(judged: &'a Judged, endpoint: &str) -> Option<&'a CoverageGap>
 fn the_clock_of_a_server_that_only_peers_name_is_unknown() {
     let recording = Recording::epoch("healthy", 0).at(0, |epoch| without_server(epoch, "a3"));
     let judged = judge(&recording, &[]);
-    assert_eq!(judged.verdicts("HINT_003", "A/a3"), ["unknown(server_silent)"]);
+    assert_eq!(judged.verdicts("HINT_003", "A/a3"), ["unknown(server_not_included)"]);
     assert_eq!(judged.verdicts("HINT_003", "A/a1"), ["ok"]);
 }
 
@@ -44,7 +44,7 @@ fn the_clock_of_a_server_that_only_peers_name_is_unknown() {
 fn a_server_that_only_peers_ever_name_is_unknown() {
     let recording = Recording::epoch("healthy", 0).at(0, |epoch| without_server(epoch, "a3"));
     let judged = judge(&recording, &[]);
-    assert_eq!(judged.verdicts("HINT_001", "A/a3"), ["unknown(server_silent)"]);
+    assert_eq!(judged.verdicts("HINT_001", "A/a3"), ["unknown(server_not_included)"]);
 }
 
 #[test]

@@ -6,6 +6,6 @@ mod inspect;
 mod others;
 mod pipes;
 mod settings;
-mod support;
+pub(crate) mod support;
 mod times;
 mod writing;

@@ -59,14 +59,15 @@ fn no_responders_contradict_a_peer_that_names_the_server() {
 }
 
 #[test]
-fn one_missing_route_list_leaves_membership_unknown() {
+fn without_every_route_list_a_silent_server_is_not_called_lost() {
     let recording = hourly(2).at(1, |epoch| {
         epoch.kill("a3");
         epoch.drop_reply("a2", &Endpoint::ROUTEZ);
         epoch.drop_reply("a2", &Endpoint::VARZ);
     });
     let judged = judge(&recording, &[]);
-    assert_eq!(judged.verdicts(CODE, "A/a3"), ["ok", "unknown(membership_unknown)"]);
+    let finding = judged.finding(CODE, "A/a3");
+    assert_eq!((&finding.details["kind"], finding.sure.level), (&"unresponsive".into(), "in_part"));
 }
 
 #[test]
@@ -179,12 +180,9 @@ fn an_unnamed_server_of_the_header_may_have_been_restarted() {
 }
 
 #[test]
-fn a_peer_that_never_answered_is_no_earlier_member() {
-    let judged = judge(&hourly(1).at(0, |epoch| epoch.hang("a3")), &[]);
-    assert_eq!(judged.verdicts(CODE, "A/a3"), ["unknown(server_silent)"]);
-    // From the second epoch on it was known before.
+fn a_peer_that_never_answered_is_unresponsive_from_the_first_epoch() {
     let judged = judge(&hourly(2).each(|epoch| epoch.hang("a3")), &[]);
-    assert_eq!(judged.verdicts(CODE, "A/a3"), ["unknown(server_silent)", "finding"]);
+    assert_eq!(judged.verdicts(CODE, "A/a3"), ["finding", "finding"]);
     assert_eq!(judged.finding(CODE, "A/a3").details["kind"], "unresponsive");
 }
 

@@ -155,7 +155,7 @@ fn closing(epochs: &[Epoch], from: usize) -> Option<usize> {
         let now = epochs[*at];
         let seen = match now.word {
             Word::Ok => members(now.members),
-            Word::Ended | Word::UnknownButCured => BTreeSet::new(),
+            Word::Ended | Word::NotApplicable | Word::UnknownButCured => BTreeSet::new(),
             _ => return false,
         };
         let bad: Vec<&Epoch> = epochs[from..*at].iter().filter(|e| is_bad(e.word)).collect();
@@ -180,7 +180,11 @@ fn model(epochs: &[Epoch]) -> Vec<Interval> {
         let worst = bad.iter().map(|at| severity(epochs[*at].word)).max();
         let last_seen = *bad.last().unwrap_or(&opened);
         let ended = end.map(|at| {
-            let how = if epochs[at].word == Word::Ended { "ended" } else { "cured" };
+            let how = if matches!(epochs[at].word, Word::Ended | Word::NotApplicable) {
+                "ended"
+            } else {
+                "cured"
+            };
             (at, how, Some(last_seen).filter(|last| last + 1 == at))
         });
         // A good verdict that closed an earlier interval counts like any other.

@@ -44,7 +44,7 @@ fn a_silent_server_hides_agreement_but_no_difference() {
     assert_eq!(judged.verdicts(CODE, "A"), ["finding", "finding"]);
     let finding = judged.finding(CODE, "A");
     assert_eq!(finding.details["silent"], json!(["a2"]));
-    assert!(finding.summary.ends_with("; 1 did not answer"), "{}", finding.summary);
+    assert!(finding.summary.ends_with("; 1 not checked"), "{}", finding.summary);
 }
 
 #[test]

@@ -28,7 +28,11 @@ pub(in crate::checks) trait Entity: Table + Sized + 'static {
     /// Whether somebody may delete a subject, which ends what was wrong with it.
     const CAN_BE_DELETED: bool = false;
 
-    /// What tells the subject from another one of the same name, if nothing may be compared across them.
+    /// Whether a check forgets what it knew of a subject that was recreated. Checks on streams do not:
+    /// some of them report just that.
+    const FORGOTTEN_IF_RECREATED: bool = true;
+
+    /// What tells the subject from another one of the same name.
     fn identity(_: &Seen<'_, Self>) -> Option<Identity> {
         None
     }

@@ -19,6 +19,12 @@ impl Identity {
         Self { created, group: group.filter(|group| !group.is_empty()) }
     }
 
+    /// Whether it was deleted and created again since it was `before`. Without groups, only one
+    /// process of one server can tell: the time of creation differs between replicas and restarts.
+    pub(super) fn replaces(&self, before: &Self, same_process: bool) -> bool {
+        !self.is_same(before) && (same_process || (self.group.is_some() && before.group.is_some()))
+    }
+
     /// Whether both are the same. A server without a cluster tells no group.
     pub(in crate::checks) fn is_same(&self, other: &Self) -> bool {
         self.created == other.created || (self.group.is_some() && self.group == other.group)

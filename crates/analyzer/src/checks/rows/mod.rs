@@ -110,7 +110,8 @@ pub(super) const fn scan_both<A: RowCheck, B: RowCheck>() -> Scan {
     Scan::follow::<Both<A, B>>()
 }
 
-/// Epochs after which a subject of which nothing is heard is forgotten. Consumers come and go.
+/// Epochs after which a subject of which nothing is heard is forgotten, unless it has a finding.
+/// Consumers come and go.
 const REMEMBERED: u32 = 100;
 
 /// Makes a check on rows follow the sequence.
@@ -147,11 +148,18 @@ struct Known<P> {
     is_bad: bool,
     identity: Option<Identity>,
     /// The server that last spoke for it, if it can be deleted.
-    speaker: Option<SmolStr>,
+    speaker: Option<Speaker>,
     /// The last epoch in which it was heard.
     heard: Option<Timestamp>,
     /// For how many epochs nothing was heard of it.
     unheard: u32,
+}
+
+/// The process of a server that told of a subject.
+#[derive(PartialEq)]
+struct Speaker {
+    name: SmolStr,
+    id: Option<SmolStr>,
 }
 
 impl<C: RowCheck> Rows<C> {
@@ -210,12 +218,11 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
                 state.subjects.push((key.unwrap_or_else(|| Arc::clone(subject)), known));
             }
             if is_over {
-                out.ok_ended(Arc::clone(subject), [], "it was deleted and made anew".into());
-            } else {
-                *plain = as_plain(&judged);
-                if plain.is_none() {
-                    add(self.columns, subject, Some(&seen), judged, out);
-                }
+                out.recreated(subject);
+            }
+            *plain = as_plain(&judged);
+            if plain.is_none() {
+                add(self.columns, subject, Some(&seen), judged, out);
             }
         }
         out.plain(&entries.subjects, plain);
@@ -239,14 +246,14 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
         let mut seen = std::mem::take(&mut state.subjects).into_iter().peekable();
         for (subject, mut known) in lost {
             let judged = (self.judge_lost)(&subject, entries, &mut known.past, out)
-                .or_else(|| deleted(entries, known.speaker.as_deref(), out));
-            let is_over =
-                matches!(judged, Some(Ok(Outcome::Ended(_)))) || known.unheard >= REMEMBERED;
+                .or_else(|| deleted(entries, known.speaker.as_ref(), out));
+            let is_over = matches!(judged, Some(Ok(Outcome::Ended(_))))
+                || (known.unheard >= REMEMBERED && !known.is_bad);
             if let Some(judged) = judged {
                 add::<T>(self.columns, &subject, None, judged, out);
             }
             if !is_over {
-                known.unheard += 1;
+                known.unheard = known.unheard.saturating_add(1);
                 while let Some(earlier) = seen.next_if(|(other, _)| *other < subject) {
                     state.subjects.push(earlier);
                 }
@@ -256,8 +263,8 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
         state.subjects.extend(seen);
     }
 
-    /// Judges a subject that is there. Nothing is compared with an earlier one of the same name, whose finding
-    /// is over if this one is well.
+    /// Judges a subject that is there. Also returns whether it replaces an earlier one of the same name, whose
+    /// finding is over then.
     fn judge_seen(
         &self,
         seen: &Seen<'_, T>,
@@ -266,22 +273,27 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
     ) -> (Judged, Known<P>, bool) {
         let identity = || T::identity(seen);
         let known = before.identity.as_ref().zip(before.identity.as_ref().and_then(|_| identity()));
-        let is_another = known.is_some_and(|(before, now)| !now.is_same(before));
-        let mut past = if is_another { P::default() } else { before.past };
+        let speaker = || {
+            let name = seen.told().ok()?.server.clone();
+            Some(Speaker { id: seen.attendance().process(&name).cloned(), name })
+        };
+        let is_another = known.as_ref().is_some_and(|(before, now)| !now.is_same(before));
+        let is_over = before.is_bad
+            && known.is_some_and(|(was, now)| now.replaces(was, speaker() == before.speaker));
+        let mut past =
+            if is_another && T::FORGOTTEN_IF_RECREATED { P::default() } else { before.past };
         let judged = (self.judge)(seen, &mut past, out);
         let heard = if is_heard(&judged) { Some(out.context.time) } else { before.heard };
         let judged =
             if self.since_before { since_before(judged, before.heard, out) } else { judged };
         let is_bad = match judged {
             Ok(Outcome::Bad(_)) => true,
-            Err(_) => before.is_bad,
+            Err(_) => before.is_bad && !is_over,
             _ => false,
         };
         let is_kept = is_bad || past != P::default();
         let identity = if is_kept { identity().or(before.identity) } else { None };
-        let told = (is_kept && T::CAN_BE_DELETED).then(|| seen.told().ok()).flatten();
-        let speaker = told.map(|told| told.server.clone()).or(before.speaker);
-        let is_over = is_another && before.is_bad && matches!(judged, Ok(Outcome::Ok));
+        let speaker = (is_kept && T::CAN_BE_DELETED).then(speaker).flatten().or(before.speaker);
         (judged, Known { past, is_bad, identity, speaker, heard, unheard: 0 }, is_over)
     }
 }
@@ -306,18 +318,21 @@ impl<A: RowCheck, B: RowCheck> Follow for Both<A, B> {
     }
 }
 
-/// Judges a subject that had a finding and of which no reply tells any more. A server that started a moment ago
-/// may still recover it. One that its peers dropped is not missed any more, and may still have it.
+/// Judges a subject that had a finding and of which no reply tells any more. A server that has just restarted
+/// may still recover it, but not the very process that had it. One that its peers dropped is not missed any more, and may still have it.
 fn deleted<T: Entity>(
     entries: &Entries<T>,
-    speaker: Option<&str>,
+    speaker: Option<&Speaker>,
     at: &Judging<'_>,
 ) -> Option<Judged> {
     let attendance = &entries.attendance;
+    let had_it = |server: &Speaker| {
+        server.id.is_some() && attendance.process(&server.name) == server.id.as_ref()
+    };
     let is_sure = T::CAN_BE_DELETED
         && !entries.incomplete
-        && speaker.is_none_or(|server| attendance.answered(server))
-        && !attendance.any_young(at);
+        && speaker.is_none_or(|server| attendance.answered(&server.name))
+        && (speaker.is_some_and(had_it) || !attendance.any_young(at));
     is_sure.then_some(Ok(Outcome::Ended("all servers answer, and none has it any more")))
 }
 

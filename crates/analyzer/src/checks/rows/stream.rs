@@ -130,6 +130,11 @@ pub(in crate::checks) struct Replicas {
 impl Entity for Stream {
     type Context = Replicas;
     const CAN_BE_DELETED: bool = true;
+    const FORGOTTEN_IF_RECREATED: bool = false;
+
+    fn identity(seen: &Seen<'_, Self>) -> Option<Identity> {
+        Identity::of(&seen.row().ok()?).ok()
+    }
 
     fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {
         let streams = view.streams();

@@ -140,10 +140,11 @@ impl State {
             out.ended(server(&cluster.key, seat), because);
         }
         for (seat, member) in cluster.silent.iter().chain(&cluster.departed) {
-            // A server that peers list for the first time and that never answered was no member
-            // before, so it cannot be lost.
+            // Of a server that only its peers have ever named, nothing is known unless it was asked.
             let listed = cluster.silent.contains_key(seat);
-            if listed && member.last_seen.is_none() && !self.replacements.knew(cluster, seat) {
+            let requests = census.requests_to(&member.id, member.url.as_deref());
+            let timed_out = requests.is_some_and(|requests| requests.timeout.is_some());
+            if listed && member.last_seen.is_none() && !timed_out {
                 out.unknown(server(&cluster.key, seat), Reason::ServerSilent, Vec::new());
             } else {
                 self.judge_missing(cluster, member, census, out);
@@ -224,24 +225,31 @@ impl State {
         if let Some(by) = self.replacements.replaced_by(&key, cluster) {
             return Fate::Replaced(by.clone());
         }
-        let Some(requests) = census.requests_to(&member.id, member.url.as_deref()) else {
-            return Fate::Unknown(Reason::NotAsked);
-        };
         let listed = cluster.named_by.contains_key(&member.seat);
-        if listed && requests.timeout.is_some() {
-            Fate::Unresponsive
-        } else if listed && requests.no_responders.is_some() {
-            Fate::Unknown(Reason::Contradiction)
-        } else if cluster.answered.is_empty() {
-            Fate::Unknown(Reason::NoPeer)
-        } else if !cluster.has_routes || !cluster.membership_known {
-            Fate::Unknown(Reason::MembershipUnknown)
-        } else if !listed && (requests.timeout.is_some() || requests.no_responders.is_some()) {
-            Fate::Lost
-        } else {
-            Fate::Unknown(Reason::NotAsked)
+        let is_dropped = !listed && cluster.has_routes && cluster.membership_known;
+        let Some(requests) = census.requests_to(&member.id, member.url.as_deref()) else {
+            let is_lost = is_dropped && census.was_gathered();
+            return if is_lost { Fate::Lost } else { Fate::Unknown(Reason::NotAsked) };
+        };
+        match (listed, requests.timeout.is_some(), requests.no_responders.is_some()) {
+            (true, true, _) => Fate::Unresponsive,
+            (true, _, true) => Fate::Unknown(Reason::Contradiction),
+            (_, false, false) => Fate::Unknown(Reason::NotAsked),
+            _ if is_dropped => Fate::Lost,
+            (_, timed_out, _) if is_known_to_be_silent(member, timed_out, census) => {
+                Fate::Unresponsive
+            }
+            _ if cluster.answered.is_empty() => Fate::Unknown(Reason::NoPeer),
+            _ => Fate::Unknown(Reason::MembershipUnknown),
         }
     }
+}
+
+/// Whether an unanswered request proves anything without the word of peers. The system account does not
+/// reach a leaf node of another system, and a server without a name may be back under a new id.
+fn is_known_to_be_silent(member: &Member, timed_out: bool, census: &Census) -> bool {
+    let is_beyond = census.expected.server(&member.id).is_some_and(|server| server.by_account);
+    !is_beyond && (timed_out || member.name != member.id || member.url.is_some())
 }
 
 /// A member that is missing, and what is known of its end.
@@ -281,6 +289,11 @@ impl Loss<'_> {
                 let wait =
                     Phrase::from("wait until ").subject().text(" has left, then start it again");
                 Claim::new(Verb::BE, "leaving", wait).detail("lame duck mode")
+            }
+            ("unresponsive", _) if self.named_by.is_empty() => {
+                Claim::new(Verb::DO_NOT, "answer", look).detail("stopped, hung or cut off").in_part(
+                    "a request to it went unanswered, and no peer shows whether it still runs",
+                )
             }
             ("unresponsive", notice) => {
                 let hangs = matches!(notice, Notice::NotGiven);
@@ -333,6 +346,9 @@ impl Loss<'_> {
             ),
             ("unresponsive", notice) if notice.is_lame_duck() => {
                 format!("{name} is leaving: it announced lame duck mode")
+            }
+            ("unresponsive", _) if self.named_by.is_empty() => {
+                format!("{name} does not answer, and no peer shows whether it still runs")
             }
             ("unresponsive", Notice::NotGiven) => format!(
                 "{name} hangs: it does not answer, {peers} still {list} it, and it did not \

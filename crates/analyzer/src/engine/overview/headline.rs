@@ -4,9 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::order::IntoMap as _;
 
+use super::caveat::{Caveat, SERVER_LOST, joined};
 use super::events::is_advice;
 use super::not_seen;
-use super::says::{common_detail, names, names_with_kind, width};
+use super::says::{common_detail, names_with_kind, width};
+use super::since::since;
 use crate::report::{
     Certainty, Finding, Headline, Line, Piece, Sentence, Severity, Subject, SystemReport,
 };
@@ -19,50 +21,60 @@ const CLAIMS: usize = 2;
 /// Most checks that are named because they had nothing to judge.
 const IDLE: usize = 3;
 
-pub(super) fn headline(report: &SystemReport) -> Headline {
+pub(super) fn headline(report: &SystemReport, caveat: &Caveat) -> Headline {
     let findings: BTreeMap<&str, &Finding> =
         report.findings.iter().map(|finding| (finding.id.as_str(), finding)).into_map();
-    let is_judged = report.checks.iter().any(|check| check.ok + check.finding > 0);
-    let says = if is_judged {
-        "Nothing wrong in what could be judged."
-    } else {
-        "Nothing could be judged."
-    };
-    let base = Headline {
-        says: says.into(),
-        not_seen: not_seen::not_seen(report),
-        complete: report.epochs.iter().all(|epoch| epoch.complete)
-            && not_seen::missing(report) == 0,
-        looked_at: looked_at(report),
-        judged: judged(report),
-        ..Headline::default()
-    };
+    let base = without_findings(report, caveat);
     let Some(lead) = Lead::of(report, &findings) else {
         return Headline { also: advice(report), ..base };
     };
     let root = lead.root(report, &findings);
     let end = report.epochs.last().map_or("", |epoch| epoch.time.as_str());
+    let first_step = if lead.is_urgent() || base.first_step.is_empty() {
+        lead.first_step(root, report, &findings)
+    } else {
+        base.first_step.clone()
+    };
     Headline {
-        says: lead.says(root, report),
-        also: lead.also(report),
+        says: lead.first_line(root, report, caveat),
+        also: lead.also(report, base.caveat.is_empty()),
         severity: Some(lead.severity),
         open: lead.open,
-        since: lead.since(end),
+        since: since(&lead.findings, end),
         sure: lead.sure(),
-        first_step: lead.first_step(root, report, &findings),
+        first_step,
         ..base
+    }
+}
+
+/// The headline if nothing was found. It is an all-clear only if the input can prove one.
+fn without_findings(report: &SystemReport, of_input: &Caveat) -> Headline {
+    let is_judged = report.checks.iter().any(|check| check.ok + check.finding > 0);
+    let nothing = Sentence::from(if is_judged { "" } else { "Nothing could be judged." });
+    let caveat = joined(nothing, &of_input.sentences(&[]));
+    let is_clear = caveat.is_empty();
+    Headline {
+        says: if is_clear {
+            "Nothing wrong in what could be judged.".into()
+        } else {
+            caveat.clone()
+        },
+        caveat,
+        first_step: of_input.first_step(),
+        not_seen: not_seen::not_seen(report, is_clear),
+        complete: is_clear
+            && report.epochs.iter().all(|epoch| epoch.complete)
+            && not_seen::missing(report) == 0,
+        looked_at: looked_at(report),
+        judged: judged(report),
+        ..Headline::default()
     }
 }
 
 /// What could be better in a system in which nothing is wrong.
 fn advice(report: &SystemReport) -> Sentence {
-    let mut lines = report.events.iter().flat_map(|event| &event.lines);
-    let Some(first) = lines.next() else { return Sentence::default() };
-    let more = match lines.count() {
-        0 => ".".to_owned(),
-        more => format!("; {more} more."),
-    };
-    Sentence::from("Could be better: ").then(&first.says).text(&more)
+    let lines: Vec<&Line> = report.events.iter().flat_map(|event| &event.lines).collect();
+    first_of("Could be better", &lines)
 }
 
 /// The findings that the headline is about: the worst, and of these the open ones, if there are any.
@@ -100,7 +112,7 @@ impl<'a> Lead<'a> {
         let mut groups: Vec<(String, Vec<&Finding>)> = Vec::new();
         for finding in &self.findings {
             let any = Sentence::from(finding.subject.kind());
-            let words = finding.claim.short(&any, false, !self.open).to_string();
+            let words = finding.claim.short(&any, false, !finding.is_current()).to_string();
             match groups.iter_mut().find(|(known, _)| *known == words) {
                 Some((_, group)) => group.push(finding),
                 None => groups.push((words, vec![finding])),
@@ -109,13 +121,37 @@ impl<'a> Lead<'a> {
         groups.into_iter().map(|(_, group)| group).collect()
     }
 
-    fn says(&self, root: &Finding, report: &SystemReport) -> Sentence {
+    /// Whether somebody has to act now.
+    fn is_urgent(&self) -> bool {
+        self.open && self.severity > Severity::Info
+    }
+
+    /// The findings and the caveat. Missing servers come first, because they often are the cause, and
+    /// each is named once. That the input is thin comes behind what is urgent.
+    fn first_line(&self, root: &'a Finding, report: &SystemReport, caveat: &Caveat) -> Sentence {
+        let is_told = |finding: &Finding| self.is_urgent() && caveat.tells(finding);
+        let findings = self.findings.iter().copied().filter(|finding| !is_told(finding));
+        let rest = Self { findings: findings.collect(), ..*self };
+        let Some(first) = rest.findings.first() else { return caveat.sentences(&[]) };
+        let (says, said) = rest.says(if is_told(root) { first } else { root }, report);
+        let names_loss = said.iter().any(|one| one.code == SERVER_LOST && one.is_current());
+        let comes_first = names_loss || (self.is_urgent() && !caveat.misses_servers());
+        if comes_first && rest.findings.len() == self.findings.len() {
+            joined(says, &caveat.sentences(&said))
+        } else {
+            joined(caveat.sentences(&said), &says)
+        }
+    }
+
+    /// The sentence, and the findings that it spells out.
+    fn says(&self, root: &'a Finding, report: &SystemReport) -> (Sentence, Vec<&'a Finding>) {
         let groups = self.groups();
+        let mut said: Vec<&Finding> = groups.iter().take(CLAIMS).flatten().copied().collect();
         let mut says = Sentence::default();
         for (at, group) in groups.iter().take(CLAIMS).enumerate() {
             let subjects: Vec<&Subject> = group.iter().map(|finding| &finding.subject).collect();
             let named = names_with_kind(&subjects);
-            let short = group[0].claim.short(&named, group.len() > 1, !self.open);
+            let short = group[0].claim.short(&named, group.len() > 1, !group[0].is_current());
             says = says.text(if at == 0 { "" } else { "; " }).then(&short);
             if groups.len() == 1 || (group[0].id == root.id && self.stands_in(root, report)) {
                 says = with_detail(says, group, &named);
@@ -128,13 +164,14 @@ impl<'a> Lead<'a> {
             && !names_subject(&says, root)
         {
             let named = names_with_kind(&[&root.subject]);
-            says = says.text("; ").then(&root.claim.short(&named, false, root.closed.is_some()));
+            says = says.text("; ").then(&root.claim.short(&named, false, !root.is_current()));
+            said.push(root);
         }
-        says.capitalized().text(".")
+        (says.capitalized().text("."), said)
     }
 
     /// Whether a finding explains all others of the headline, and is not about a server. Then only its detail can name
-    /// the server behind them: an archive does not prove that a server is lost, but its meta group misses it.
+    /// the server behind them: a single archive does not show that a server was there, but its meta group misses it.
     fn stands_in(&self, root: &Finding, report: &SystemReport) -> bool {
         let event = report.events.iter().find(|event| event.root == root.id);
         let explained: BTreeSet<&String> =
@@ -143,8 +180,8 @@ impl<'a> Lead<'a> {
             && self.findings.iter().all(|lead| explained.contains(&lead.id))
     }
 
-    /// What is open besides.
-    fn also(&self, report: &SystemReport) -> Sentence {
+    /// What is open besides. That nothing is, is an all-clear too, so it needs `is_clear`.
+    fn also(&self, report: &SystemReport, is_clear: bool) -> Sentence {
         let lead = |line: &Line| (line.severity, line.open) == (self.severity, self.open);
         let others =
             report.events.iter().filter(|event| !event.lines.iter().any(lead) || !self.open);
@@ -152,20 +189,24 @@ impl<'a> Lead<'a> {
         // While something worse is open, nobody needs to know what is only worth knowing.
         let counts =
             |line: &Line| !is_advice(line) && (!self.open || line.severity > Severity::Info);
-        let open: Vec<&Line> = lines.filter(|line| line.open && counts(line)).collect();
-        match open.as_slice() {
-            [] if self.open => Sentence::default(),
-            [] => "Nothing is open at the end.".into(),
-            all if self.open => {
-                let all: Vec<Severity> = all.iter().map(|line| line.severity).collect();
-                format!("Also open: {}.", severities(&all)).into()
-            }
-            [only] => Sentence::from("Still open: ").then(&only.says).text("."),
-            [first, rest @ ..] => {
-                let more = format!("; {} more.", rest.len());
-                Sentence::from("Still open: ").then(&first.says).text(&more)
-            }
+        let (current, unseen): (Vec<&Line>, Vec<&Line>) =
+            lines.filter(|line| line.open && counts(line)).partition(|line| line.is_current());
+        let end = report.epochs.last().map_or("", |epoch| epoch.time.as_str());
+        let seen = unseen.first().and_then(|line| line.last_seen.as_ref());
+        let seen = seen.map_or_else(String::new, |seen| second_beside(&seen.time, end));
+        if self.open {
+            return joined(
+                counted("Also open", &current),
+                &counted("Not judged at the end", &unseen),
+            );
         }
+        if current.is_empty() && unseen.is_empty() && is_clear {
+            return "Nothing is open at the end.".into();
+        }
+        joined(
+            first_of("Still open", &current),
+            &first_of(&format!("Last seen at {seen}"), &unseen),
+        )
     }
 
     /// How sure the first thing is that the headline says. Of several findings the least sure one counts.
@@ -193,52 +234,31 @@ impl<'a> Lead<'a> {
         let open = open.next().and_then(|event| findings.get(event.root.as_str()).copied());
         match open.filter(|_| !self.open) {
             None if !self.open && self.severity == Severity::Info => "nothing: it is over".into(),
-            open => open.unwrap_or(root).steps.first().cloned().unwrap_or_default(),
+            open => {
+                let finding = open.unwrap_or(root);
+                let is_stale = finding.closed.is_none() && !finding.is_current();
+                let again = if is_stale { "record again; if it is still so, " } else { "" };
+                Sentence::from(again).then(&finding.steps.first().cloned().unwrap_or_default())
+            }
         }
     }
+}
 
-    /// Whether the findings were seen in the last epoch only, and their beginning is not known.
-    fn is_single(&self, end: &str) -> bool {
-        let unknown = |finding: &&Finding| {
-            finding.opened.last_good.is_none() && finding.opened.moment.time == end
-        };
-        self.findings.iter().all(unknown)
+/// `label: 2 warnings.`; empty without lines.
+fn counted(label: &str, lines: &[&Line]) -> Sentence {
+    let all: Vec<Severity> = lines.iter().map(|line| line.severity).collect();
+    if all.is_empty() {
+        Sentence::default()
+    } else {
+        format!("{label}: {}.", severities(&all)).into()
     }
+}
 
-    /// When it began, with a bracket for each event, and whether it is over.
-    fn since(&self, end: &str) -> Sentence {
-        let mut brackets: Vec<(String, Vec<&Subject>)> = Vec::new();
-        for finding in &self.findings {
-            let bracket = began(finding, end);
-            match brackets.iter_mut().find(|(known, _)| *known == bracket) {
-                Some((_, subjects)) => subjects.push(&finding.subject),
-                None => brackets.push((bracket, vec![&finding.subject])),
-            }
-        }
-        let several = brackets.len() > 1;
-        let mut since = Sentence::default();
-        for (bracket, subjects) in brackets.iter().take(CLAIMS) {
-            if several {
-                since = since.then(&names(subjects)).text(": ");
-            }
-            since = since.text(bracket).text("; ");
-        }
-        let more: usize = brackets.iter().skip(CLAIMS).map(|(_, subjects)| subjects.len()).sum();
-        if more > 0 {
-            since = since.text(&format!("{more} more at other times; "));
-        }
-        // With a single epoch there is no later time at which it could still be so.
-        if self.is_single(end) {
-            return Sentence::from(brackets[0].0.as_str());
-        }
-        let closed = self.findings.iter().filter_map(|finding| finding.closed.as_ref());
-        match closed.map(|closed| closed.moment.time.as_str()).max() {
-            Some(last) if !self.open => {
-                since.text(&format!("over by {}", second_beside(last, end)))
-            }
-            _ => since.text(&format!("still so at the end, {}", second_beside(end, end))),
-        }
-    }
+/// `label: what the first line says; 2 more.`; empty without lines.
+fn first_of(label: &str, lines: &[&Line]) -> Sentence {
+    let Some((first, rest)) = lines.split_first() else { return Sentence::default() };
+    let more = if rest.is_empty() { ".".to_owned() } else { format!("; {} more.", rest.len()) };
+    Sentence::from(label).text(": ").then(&first.says).text(&more)
 }
 
 fn with_detail(says: Sentence, group: &[&Finding], named: &Sentence) -> Sentence {
@@ -255,15 +275,6 @@ fn names_subject(says: &Sentence, finding: &Finding) -> bool {
         Piece::Name(name) => name == finding.subject.short_name(),
         Piece::Text(_) => false,
     })
-}
-
-/// The times between which a finding began, beside the end of the recording.
-fn began(finding: &Finding, end: &str) -> String {
-    let first = second_beside(&finding.opened.moment.time, end);
-    match &finding.opened.last_good {
-        Some(good) => format!("between {} and {first}", second_beside(&good.time, end)),
-        None => format!("at or before {first}"),
-    }
 }
 
 fn looked_at(report: &SystemReport) -> Sentence {

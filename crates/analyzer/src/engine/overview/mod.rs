@@ -1,22 +1,25 @@
 //! Makes the overview of a system: sentences, causes, events and the headline.
 
 mod causes;
+mod caveat;
 mod events;
 mod headline;
 mod histories;
 mod not_seen;
 mod rows;
 mod says;
+mod since;
 
+pub(super) use caveat::Caveat;
 pub(super) use histories::{Histories, Joins};
 
 use crate::report::{Finding, SystemReport};
 
 /// Completes a report whose findings and unknowns are final, and whose subjects have their names.
-pub(super) fn complete(report: &mut SystemReport) {
+pub(super) fn complete(report: &mut SystemReport, caveat: &Caveat) {
     explain(&mut report.findings);
     report.events = events::events(&report.findings);
-    report.headline = headline::headline(report);
+    report.headline = headline::headline(report, caveat);
 }
 
 /// Adds to findings their sentences and causes.

@@ -3,19 +3,20 @@
 use crate::report::{EpochRow, Sentence, Subject, SystemReport};
 use std::collections::BTreeSet;
 
+use crate::verdict::Why;
 use crate::words::{count, duration_ms, second_beside};
 
 /// Most names of silent servers.
 const NAMES: usize = 3;
-/// The reason for which a server is the cause.
-const SILENT: &str = "server_silent";
 
-pub(super) fn not_seen(report: &SystemReport) -> Vec<Sentence> {
+/// `is_clear` says that the headline has no caveat.
+pub(super) fn not_seen(report: &SystemReport, is_clear: bool) -> Vec<Sentence> {
     let mut all = Vec::new();
     if report.epochs.len() == 1 {
         all.push("only one epoch, so changes over time cannot be seen".into());
     }
     all.extend(incomplete_epochs(report));
+    all.extend(servers(report, Why::NotIncluded, " not included").map(|(_, servers)| servers));
     let end = report.epochs.last().map_or("", |epoch| epoch.time.as_str());
     if let Some(pause) = report.pauses.iter().max_by_key(|pause| pause.ms) {
         let after = report.epochs.get(pause.after).map_or("", |epoch| epoch.time.as_str());
@@ -34,13 +35,13 @@ pub(super) fn not_seen(report: &SystemReport) -> Vec<Sentence> {
         let text = format!("{missing} of {total} judgements are missing{}", why(report));
         all.push(text.into());
     }
-    if all.is_empty() {
+    if all.is_empty() && is_clear {
         all.push("nothing that was asked for is missing".into());
     }
     let unasked = report.blind.iter().filter(|blind| blind.was_not_asked());
     let unasked: BTreeSet<&str> = unasked.flat_map(|blind| &blind.checks).copied().collect();
     // Where nothing was found, a reader should know how much was looked at.
-    if report.findings.is_empty() && !unasked.is_empty() {
+    if (report.findings.is_empty() || all.is_empty()) && !unasked.is_empty() {
         let checks = count(unasked.len(), "check needs", "checks need");
         all.push(format!("{checks} requests that were not made; see `hindsight inspect`").into());
     }
@@ -50,15 +51,19 @@ pub(super) fn not_seen(report: &SystemReport) -> Vec<Sentence> {
 /// Judgements that lack something that was asked for.
 pub(super) fn missing(report: &SystemReport) -> usize {
     let missing: usize = report.checks.iter().map(|check| check.unknown).sum();
-    let others = report.blind.iter().filter(|blind| !blind.is_gap());
-    missing.saturating_sub(others.map(|blind| blind.judgements).sum())
+    let others = report.unknowns.iter().filter(|unknown| !unknown.is_gap());
+    let epochs = |runs: &[[usize; 2]]| runs.iter().map(|[from, to]| to - from + 1).sum::<usize>();
+    missing.saturating_sub(others.map(|unknown| unknown.count * epochs(&unknown.epochs)).sum())
 }
 
-/// The reason for most of the missing judgements, unless it is a silent server, which is named anyway.
+/// The reason for most of the missing judgements, unless it is a missing server, which is named anyway.
 fn why(report: &SystemReport) -> String {
+    let named = [Why::SILENT.text(), Why::NotIncluded.text()];
     let mut gaps = report.blind.iter().filter(|blind| blind.is_gap());
     match (gaps.next(), gaps.next()) {
-        (Some(most), _) if most.reason == SILENT && most.by.is_some() => String::new(),
+        (Some(most), _) if named.contains(&most.text.as_str()) && most.by.is_some() => {
+            String::new()
+        }
         (Some(most), None) => format!(" because {}", most.text),
         (Some(most), Some(_)) => format!(", most because {}", most.text),
         (None, _) => String::new(),
@@ -71,7 +76,7 @@ fn incomplete_epochs(report: &SystemReport) -> Vec<Sentence> {
     let are = if incomplete == 1 { "is" } else { "are" };
     let epochs = count(report.epochs.len(), "epoch", "epochs");
     let text = Sentence::from(format!("{incomplete} of {epochs} {are} incomplete"));
-    let silent = silent_servers(report);
+    let silent = servers(report, Why::SILENT, " did not answer");
     let is_complete = |epoch: usize| report.epochs.get(epoch).is_some_and(|epoch| epoch.complete);
     match (incomplete, silent) {
         (0, None) => Vec::new(),
@@ -82,11 +87,13 @@ fn incomplete_epochs(report: &SystemReport) -> Vec<Sentence> {
     }
 }
 
-/// The servers that were silent most, and the first epochs in which they were.
-fn silent_servers(report: &SystemReport) -> Option<([usize; 2], Sentence)> {
-    let silent = report.blind.iter().filter(|blind| blind.reason == SILENT);
-    let silent: Vec<(&Subject, &[[usize; 2]])> =
-        silent.filter_map(|blind| Some((blind.by.as_ref()?, blind.epochs.as_slice()))).collect();
+/// The servers that were missing most for one reason, and the first epochs in which they were.
+fn servers(report: &SystemReport, why: Why, words: &str) -> Option<([usize; 2], Sentence)> {
+    let silent = report.blind.iter().filter(|blind| blind.text == why.text());
+    let silent: Vec<(&Subject, &[[usize; 2]])> = silent
+        .filter_map(|blind| Some((blind.by.as_ref()?, blind.epochs.as_slice())))
+        .filter(|(by, _)| matches!(by, Subject::Server { .. }))
+        .collect();
     let (_, epochs) = silent.first()?;
     let [from, to] = *epochs.first()?;
     let together = silent.iter().filter(|(_, of_other)| of_other == epochs);
@@ -100,6 +107,6 @@ fn silent_servers(report: &SystemReport) -> Option<([usize; 2], Sentence)> {
         0 => String::new(),
         others => format!(", {} at other times", count(others, "more server", "more servers")),
     };
-    let when = format!(" did not answer {when}{again}{others}");
+    let when = format!("{words} {when}{again}{others}");
     Some(([from, to], Sentence::default().names(&names, NAMES).text(&when)))
 }

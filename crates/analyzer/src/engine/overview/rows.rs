@@ -102,7 +102,13 @@ impl<'a> Row<'a> {
         let mut groups: BTreeMap<_, Vec<Self>> = BTreeMap::new();
         for row in rows {
             let (first, last) = (row.histories[0], row.last());
-            let key = (last.code, first.words(), first.severity(), last.closed.is_some());
+            let key = (
+                last.code,
+                first.words(),
+                first.severity(),
+                last.closed.is_some(),
+                last.is_current(),
+            );
             groups.entry(key).or_default().push(row);
         }
         let fold = |rows: Vec<Self>| {
@@ -143,6 +149,7 @@ impl<'a> Row<'a> {
         let first = last().min_by_key(|finding| finding.opened.moment.epoch);
         let since = &first.unwrap_or_else(|| self.last()).opened;
         let until = last().filter_map(|finding| finding.closed.as_ref()).map(|end| &end.moment);
+        let last_seen = last().map(|finding| &finding.last_seen).max_by_key(|moment| moment.epoch);
         let times = self.series[0].0.len();
         let marks = self.histories.iter().map(|series| series.marks());
         Line {
@@ -150,6 +157,9 @@ impl<'a> Row<'a> {
             code: self.last().code,
             severity: self.histories[0].severity(),
             open: self.last().closed.is_none(),
+            last_seen: last_seen
+                .filter(|_| self.last().closed.is_none() && !self.last().is_current())
+                .cloned(),
             times: if self.histories.iter().all(|one| one.0.len() == times) { times } else { 1 },
             since: since.moment.clone(),
             last_good: since.last_good.clone(),

@@ -23,7 +23,7 @@ use crate::intake::problem::Problem;
 use crate::order::Order as _;
 
 /// What reports show as the collector, and as the format, of an archive.
-const GATHERER: &str = "nats audit gather";
+pub(crate) const GATHERER: &str = "nats audit gather";
 
 /// Problems that take nothing away from an epoch.
 const HARMLESS: [&str; 5] =
@@ -74,6 +74,9 @@ fn assemble_run(
     let recording = run.recording((start, end), digest);
     let mut problems = problems(input, container, gather, &run.servers);
     problems.extend(run.absent.values().map(|name| not_gathered(name, gather, input)));
+    if container.is_salvaged() || gather.metadata.is_none() {
+        run.expected.cut_short();
+    }
     let epoch = ArchiveEpoch {
         input: Arc::clone(input),
         entries: Some(Entries::Listed(Arc::clone(container))),
@@ -254,6 +257,10 @@ impl<'a, 'r> Run<'a, 'r> {
         for (id, name) in listed.into_iter().chain(discovered(log)) {
             if !self.expected.has_server(&id) {
                 self.expected.add_server(&id, false);
+                // The archive has files of it, so it answered.
+                if self.servers.iter().any(|((_, of), read)| **of == name && read.is_empty()) {
+                    self.expected.add_unreadable(&id);
+                }
                 self.absent.insert(id, name);
             }
         }

@@ -2,8 +2,9 @@
 //! saved by hand.
 //!
 //! They do not record how a request went. The replies show which servers and accounts there are,
-//! and so which replies an epoch should have. A missing one counts as a request without an answer:
-//! `nats audit gather` leaves out a server that hangs, and mentions it only in its log.
+//! and so which replies an epoch should have. In an archive, a missing one counts as a request
+//! without an answer: `nats audit gather` leaves out a server that hangs. Among saved replies, a
+//! missing one was not asked.
 //!
 //! ```text
 //! open (what an input is) ─► gathered, saved (epochs, their pages) ─► reader (replies of the pages)
@@ -21,9 +22,11 @@ mod reader;
 mod requests;
 mod saved;
 mod sender;
+mod siblings;
 mod streams;
 
 pub(super) use epoch::{ArchiveEpoch, Assembled, mark_overlaps, without_repeats};
+pub(crate) use gathered::GATHERER;
 pub(super) use open::{Contents, open_container, open_text};
 pub(super) use reader::ArchiveReader;
 pub(super) use saved::{SavedReply, assemble_saved};

@@ -23,6 +23,31 @@ const ALWAYS_ASKED: [Endpoint; 8] = [
 const ABSENT: &str = "not in the archive: `nats audit gather` drops replies that come too late, and \
                       says so only in its log";
 
+/// Why a reply is missing.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Missing {
+    /// People save what they think matters.
+    #[default]
+    NotSaved,
+    /// `nats audit gather` asked, and the reply did not come in time.
+    Unanswered,
+    /// The archive ends early.
+    Cut,
+    /// Its files are there, and do not say which server they are from.
+    Unreadable,
+}
+
+impl Missing {
+    const fn outcome(self) -> (Status, &'static str) {
+        match self {
+            Self::NotSaved => (Status::Skipped, "not asked: no such reply was saved"),
+            Self::Unanswered => (Status::Timeout, ABSENT),
+            Self::Cut => (Status::Skipped, "not in the archive, which is cut short"),
+            Self::Unreadable => (Status::Malformed, "the files of this server cannot be read"),
+        }
+    }
+}
+
 /// Pages of one endpoint and server.
 #[derive(Clone, Copy, Debug, Default)]
 struct PageCount {
@@ -41,12 +66,24 @@ pub(super) struct ExpectedReplies {
     servers: BTreeMap<Arc<str>, bool>,
     /// Server ids with accounts whose connections are missing.
     accounts: BTreeSet<(Arc<str>, Arc<str>)>,
+    missing: Missing,
+    /// Ids of servers whose files cannot be read.
+    unreadable: BTreeSet<Arc<str>>,
 }
 
 impl ExpectedReplies {
     /// Those of `nats audit gather`, which asks every server for the same.
     pub(super) fn of_gather() -> Self {
-        Self { always: ALWAYS_ASKED.to_vec(), ..Self::default() }
+        Self { always: ALWAYS_ASKED.to_vec(), missing: Missing::Unanswered, ..Self::default() }
+    }
+
+    /// The archive ends early, so a missing reply says nothing about its server.
+    pub(super) fn cut_short(&mut self) {
+        self.missing = Missing::Cut;
+    }
+
+    pub(super) fn add_unreadable(&mut self, id: &Arc<str>) {
+        self.unreadable.insert(Arc::clone(id));
     }
 
     pub(super) fn add_server(&mut self, id: &Arc<str>, jetstream: bool) {
@@ -98,33 +135,34 @@ impl ExpectedReplies {
                 let pages = self.pages.get(&(Arc::clone(id), endpoint.clone()));
                 // Servers without JetStream are not asked for JSZ.
                 if pages.is_some() || endpoint != Endpoint::JSZ || *jetstream {
-                    captures.push(capture(id, &endpoint, pages.copied().unwrap_or_default()));
+                    captures.push(self.capture(id, &endpoint, pages.copied().unwrap_or_default()));
                 }
             }
         }
         captures.extend(self.accounts.iter().map(|(id, account)| CaptureLine {
             filter: Some(FilterLine { account: Some(account.to_string()), subject: None }),
-            ..capture(id, &Endpoint::CONNZ, PageCount::default())
+            ..self.capture(id, &Endpoint::CONNZ, PageCount::default())
         }));
         captures
     }
-}
 
-fn capture(id: &Arc<str>, endpoint: &Endpoint, pages: PageCount) -> CaptureLine {
-    let PageCount { received, missing } = pages;
-    let status = match (received, missing) {
-        (0, _) => Status::Timeout,
-        (_, 0) => Status::Ok,
-        _ => Status::Partial,
-    };
-    CaptureLine {
-        endpoint: endpoint.clone(),
-        target: Some(id.to_string()),
-        note: (status != Status::Ok).then(|| ABSENT.to_owned()),
-        status,
-        expected: Some(received.saturating_add(missing).max(1)),
-        received,
-        ..CaptureLine::default()
+    fn capture(&self, id: &Arc<str>, endpoint: &Endpoint, pages: PageCount) -> CaptureLine {
+        let PageCount { received, missing } = pages;
+        let (status, note) = match (received, missing) {
+            (0, _) if self.unreadable.contains(id) => Missing::Unreadable.outcome(),
+            (0, _) => self.missing.outcome(),
+            (_, 0) => (Status::Ok, ""),
+            _ => (Status::Partial, ABSENT),
+        };
+        CaptureLine {
+            endpoint: endpoint.clone(),
+            target: Some(id.to_string()),
+            note: (status != Status::Ok).then(|| note.to_owned()),
+            status,
+            expected: Some(received.saturating_add(missing).max(1)),
+            received,
+            ..CaptureLine::default()
+        }
     }
 }
 

@@ -17,6 +17,7 @@ use super::pages::{PageLabel, PagesBuilder};
 use super::problem::of_archive;
 use super::requests::ExpectedReplies;
 use super::sender::Sender;
+use super::siblings::Siblings;
 use crate::intake::input::InputSource;
 use crate::intake::problem::Problem;
 use crate::order::Order as _;
@@ -42,6 +43,11 @@ pub(in crate::intake) struct SavedReply {
 impl SavedReply {
     fn is_of_service(&self) -> bool {
         Endpoint::VERBS.contains(&self.endpoint)
+    }
+
+    /// Its place among all replies. Healthy servers all send the same reply to HEALTHZ.
+    fn place(&self) -> impl Ord + '_ {
+        (&self.folder, self.time, &self.endpoint, &self.body, &self.sender.id)
     }
 
     /// Id of the server that sent it.
@@ -81,10 +87,9 @@ pub(super) fn find_saved(
 pub(in crate::intake) fn assemble_saved(
     mut saved: Vec<SavedReply>,
 ) -> (Vec<Assembled>, Vec<Problem>) {
-    saved.order_by(|a, b| {
-        (&a.folder, a.time, &a.endpoint, &a.body).cmp(&(&b.folder, b.time, &b.endpoint, &b.body))
-    });
-    saved.dedup_by(|a, b| (&a.folder, &a.endpoint, &a.body) == (&b.folder, &b.endpoint, &b.body));
+    name_senders(&mut saved);
+    saved.order_by(|a, b| a.place().cmp(&b.place()));
+    saved.dedup_by(|a, b| a.place() == b.place());
     let (mut epochs, mut problems) = (Vec::new(), Vec::new());
     for folder in saved.chunk_by(|a, b| a.folder == b.folder) {
         let (mut untimed, timed) = folder.split_at(folder.partition_point(|it| it.time.is_none()));
@@ -102,6 +107,21 @@ pub(in crate::intake) fn assemble_saved(
         }
     }
     (epochs, problems)
+}
+
+/// Gives each reply without a server id the one of the files that were saved with it.
+fn name_senders(saved: &mut [SavedReply]) {
+    let mut siblings = Siblings::default();
+    for reply in saved.iter() {
+        if let Some(id) = reply.server() {
+            siblings.add(&reply.input.name, &reply.endpoint, id);
+        }
+    }
+    for reply in
+        saved.iter_mut().filter(|reply| reply.sender.id.is_none() && !reply.is_of_service())
+    {
+        reply.sender.id = siblings.server(&reply.input.name, &reply.endpoint).cloned();
+    }
 }
 
 fn are_close(a: Option<Timestamp>, b: Option<Timestamp>) -> bool {

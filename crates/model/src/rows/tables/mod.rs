@@ -109,6 +109,7 @@ pub(super) static JOINED: &[&Declared] = &[
     jetstream::CONFIG.declared(),
     jetstream::DOMAIN.declared(),
     jetstream::DISABLED.declared(),
+    jetstream::STREAMS.declared(),
     jetstream::META.declared(),
     jetstream::META_LEADER.declared(),
     jetstream::META_SIZE.declared(),

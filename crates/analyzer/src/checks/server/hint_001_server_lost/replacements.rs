@@ -34,11 +34,6 @@ impl Replacements {
         self.before.insert(cluster.key.clone(), known.collect());
     }
 
-    /// Whether a seat was a member in the previous epoch.
-    pub(super) fn knew(&self, cluster: &Cluster, seat: &str) -> bool {
-        self.before.get(&cluster.key).is_some_and(|before| before.contains(seat))
-    }
-
     /// A server answers from this seat, so it is certainly not another one.
     pub(super) fn answered(&mut self, key: &SeatKey) {
         self.maybe_back.remove(key);

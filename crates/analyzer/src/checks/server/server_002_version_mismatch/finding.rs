@@ -215,7 +215,7 @@ fn summary(mix: &Mix<'_>, sorted: &[Version<'_>], stage: Stage) -> String {
     };
     let silent = match mix.cluster.silent.len() {
         0 => String::new(),
-        count => format!("; {count} did not answer"),
+        count => format!("; {count} not checked"),
     };
     format!("{}; {stage}{silent}", parts.join(", "))
 }

@@ -178,7 +178,7 @@ fn summary(skew: &Skew<'_>, stage: Stage) -> String {
     }
     match skew.cluster.silent.len() {
         0 => {}
-        count => parts.push(format!("{count} did not answer")),
+        count => parts.push(format!("{count} not checked")),
     }
     parts.join("; ")
 }

@@ -1,0 +1,203 @@
+//! What the first line has to say of the input: known servers that are missing at the end of the
+//! recording, and large parts of the system that could not be checked.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use nats_hindsight_snapshot::Endpoint;
+use smol_str::SmolStr;
+
+use crate::engine::roll::{Absence, Absent, Lack, Presence};
+use crate::report::{EpochRow, Finding, Sentence, Subject, SystemReport};
+use crate::words::{between, count};
+
+/// The check that reports a server that does not answer.
+pub(super) const SERVER_LOST: &str = "HINT_001";
+/// Most names in a list, and one more if it is the last.
+const NAMES: usize = 3;
+/// Epochs of two collectors that are at most this far apart show the same moment.
+const SAME_MOMENT_MS: i64 = 60_000;
+
+/// What the end of a recording does not show.
+#[derive(Default)]
+pub(crate) struct Caveat(Presence);
+
+impl Caveat {
+    /// `presences` has one entry for each epoch, and `last` is the last epoch that the report covers.
+    pub(crate) fn of(report: &SystemReport, presences: &[Arc<Presence>], last: usize) -> Self {
+        let epochs: Vec<(&EpochRow, &Presence)> =
+            report.epochs.iter().zip(presences.iter().map(Arc::as_ref)).take(last + 1).collect();
+        let mut presence = at_end(&epochs).cloned().unwrap_or_default();
+        presence.absent.retain(|server| !is_explained(server, report));
+        Self(presence)
+    }
+
+    /// Whether whole servers are missing.
+    pub(super) fn misses_servers(&self) -> bool {
+        !Presence { lacks: Vec::new(), ..self.0.clone() }.is_full()
+    }
+
+    /// Whether a finding is about one of the servers that hang, and so says what the caveat says.
+    pub(super) fn tells(&self, finding: &Finding) -> bool {
+        let is_hung = |server: &&Absent| server.absence == Absence::Hung;
+        finding.is_current()
+            && self.0.absent.iter().filter(is_hung).any(|one| is_about(finding, one))
+    }
+
+    /// The caveat in whole sentences, without the servers that the findings in `said` are about.
+    pub(crate) fn sentences(&self, said: &[&Finding]) -> Sentence {
+        let Presence { absent, unnamed, clusters, ports, lacks, .. } = &self.0;
+        let is_said = |server: &Absent| {
+            said.iter().any(|finding| finding.is_current() && is_about(finding, server))
+        };
+        let mut groups: BTreeMap<Absence, Vec<&str>> = BTreeMap::new();
+        for server in absent.iter().filter(|server| !is_said(server)) {
+            groups.entry(server.absence).or_default().push(&server.seat);
+        }
+        let mut all: Vec<Sentence> =
+            groups.iter().map(|(why, names)| missing(*why, names)).collect();
+        if !ports.is_empty() {
+            all.insert(0, list(ports).text(" did not answer"));
+        }
+        if *unnamed > 0 {
+            let (servers, are) = (count(*unnamed, "server", "servers"), be(*unnamed));
+            all.push(format!("{servers} of the cluster {are} not included").into());
+        }
+        if !clusters.is_empty() {
+            let kind = if clusters.len() > 1 { "Clusters " } else { "Cluster " };
+            let rest = format!(" {} not included", be(clusters.len()));
+            all.push(Sentence::from(kind).then(&list(clusters)).text(&rest));
+        }
+        all.extend(self.checked());
+        all.extend(lacks.iter().filter_map(|lack| self.lacking(lack)));
+        all.iter().fold(Sentence::default(), |text, next| joined(text, &next.clone().text(".")))
+    }
+
+    /// What to do to get the rest.
+    pub(super) fn first_step(&self) -> Sentence {
+        let asked = self.0.absent.iter().filter(|server| server.absence < Absence::Unusable);
+        let names: Vec<&SmolStr> = asked.map(|server| &server.seat).chain(&self.0.ports).collect();
+        if self.0.is_full() {
+            Sentence::default()
+        } else if names.is_empty() {
+            "record the rest; `hindsight inspect` shows what is missing and how to get it".into()
+        } else {
+            Sentence::from("check the process and the log of ").then(&list(&names))
+        }
+    }
+
+    /// How many of the known servers answered, if some did not.
+    fn checked(&self) -> Option<Sentence> {
+        let Presence { checked, absent, unnamed, .. } = &self.0;
+        let known = checked.saturating_add(absent.len()).saturating_add(*unnamed);
+        let were = if *checked == 1 { "was" } else { "were" };
+        match checked {
+            _ if known == *checked => None,
+            0 => Some("No server was checked".into()),
+            _ => Some(format!("{checked} of {known} servers {were} checked").into()),
+        }
+    }
+
+    fn lacking(&self, lack: &Lack) -> Option<Sentence> {
+        let on = |names: &[SmolStr]| {
+            if names.len() == self.0.checked {
+                Sentence::default()
+            } else {
+                Sentence::from(" on ").then(&list(names))
+            }
+        };
+        let not_checked = |what: &str, names: &[SmolStr], why: &str| {
+            Sentence::from(format!("{what} not checked")).then(&on(names)).text(": ").text(why)
+        };
+        Some(match lack {
+            Lack::Servers { has_account: true } => {
+                "Servers were not checked: only an account was recorded".into()
+            }
+            Lack::Servers { .. } if self.checked().is_some() => return None,
+            Lack::Servers { .. } => "No server was checked".into(),
+            Lack::AllBut(endpoints) => {
+                let names: Vec<&str> = endpoints.iter().map(Endpoint::as_str).collect();
+                let names = Sentence::default().names(&names, NAMES);
+                format!("Only part of the checks could run: the input has only {names}").into()
+            }
+            Lack::Varz(names) => not_checked("Load and settings were", names, "VARZ is missing"),
+            Lack::Jsz(names) => not_checked("JetStream was", names, "JSZ is missing"),
+            Lack::Streams(names) => not_checked("Streams were", names, "JSZ does not list them"),
+            Lack::Verdicts { missing, all } => {
+                format!("Most checks had too little data: {missing} of {all} verdicts are missing")
+                    .into()
+            }
+        })
+    }
+}
+
+/// The epoch that stands for the end of the recording. That is the last one, unless Ctrl-C cut it
+/// short, or another collector saw the whole system at the same time.
+fn at_end<'a>(epochs: &[(&EpochRow, &'a Presence)]) -> Option<&'a Presence> {
+    let counts = |presence: &Presence| !presence.interrupted || presence.has_silence();
+    let at = epochs.iter().rposition(|(_, presence)| counts(presence));
+    let ((last, presence), before) =
+        epochs.get(..=at.or(epochs.len().checked_sub(1))?)?.split_last()?;
+    if presence.is_full() || presence.has_silence() {
+        return Some(presence);
+    }
+    let own = before.iter().rposition(|(row, _)| row.collector == last.collector);
+    let is_concurrent = |row: &EpochRow| {
+        let is_near = between(&row.time, &last.time).is_some_and(|ms| ms <= SAME_MOMENT_MS);
+        own.is_some() || is_near
+    };
+    let others = before[own.map_or(0, |own| own + 1)..].last();
+    let full = others.filter(|(row, other)| is_concurrent(row) && other.is_full());
+    Some(full.map_or(presence, |(_, other)| other))
+}
+
+/// Whether a server that left is no loss: another took its place, or the configuration accepts it.
+fn is_explained(server: &Absent, report: &SystemReport) -> bool {
+    let is_replaced = |finding: &Finding| {
+        finding.is_current() && is_about(finding, server) && finding.details["kind"] == "replaced"
+    };
+    let mut exceptions = report.exceptions.iter().filter(|one| one.code == SERVER_LOST);
+    matches!(server.absence, Absence::Silent | Absence::Gone)
+        && (report.findings.iter().any(is_replaced)
+            || exceptions.any(|one| is(&one.subject, server)))
+}
+
+fn is_about(finding: &Finding, server: &Absent) -> bool {
+    finding.code == SERVER_LOST && is(&finding.subject, server)
+}
+
+fn is(subject: &Subject, absent: &Absent) -> bool {
+    matches!(subject, Subject::Server { cluster, server }
+        if *cluster == absent.cluster && *server == absent.seat)
+}
+
+fn missing(absence: Absence, names: &[&str]) -> Sentence {
+    let (are, its, it) =
+        if names.len() > 1 { ("are", "their", "them") } else { ("is", "its", "it") };
+    let rest = match absence {
+        Absence::Hung => format!(" did not answer, though {its} peers still list {it}"),
+        Absence::Silent => " did not answer".to_owned(),
+        Absence::Unreachable => {
+            format!(" could not be reached, though {its} peers still list {it}")
+        }
+        Absence::Offline => format!(" {are} missing, though the meta group still lists {it}"),
+        Absence::Gone => format!(" {are} missing, and no peer lists {it} any more"),
+        Absence::Unusable => " could not be checked: no reply is usable".to_owned(),
+        Absence::NotIncluded => format!(" {are} not included"),
+    };
+    list(names).text(&rest)
+}
+
+fn list<T: AsRef<str>>(names: &[T]) -> Sentence {
+    Sentence::default().names(names, NAMES)
+}
+
+const fn be(number: usize) -> &'static str {
+    if number == 1 { "is" } else { "are" }
+}
+
+/// One sentence after the other; either may be empty.
+pub(super) fn joined(first: Sentence, second: &Sentence) -> Sentence {
+    let space = if first.is_empty() || second.is_empty() { "" } else { " " };
+    first.text(space).then(second)
+}

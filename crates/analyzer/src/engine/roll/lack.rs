@@ -1,0 +1,78 @@
+//! What an epoch lacks that an all-clear would need.
+
+use std::collections::BTreeSet;
+
+use nats_hindsight_model::View;
+use nats_hindsight_model::rows::tables::{JetStream, jetstream};
+use nats_hindsight_snapshot::{Endpoint, Endpoints};
+use smol_str::SmolStr;
+
+use super::replies::{Answering, Replies};
+use crate::check::Check;
+
+/// What every way of recording asks of a server. Input without most of it is a sample.
+const BASIC: [Endpoint; 5] =
+    [Endpoint::VARZ, Endpoint::CONNZ, Endpoint::ROUTEZ, Endpoint::LEAFZ, Endpoint::ACCOUNTZ];
+
+/// A part of the system that could not be checked.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Lack {
+    /// No server answered the system account or on its monitoring port.
+    Servers {
+        /// Whether an account got replies.
+        has_account: bool,
+    },
+    /// Servers answered only these few endpoints.
+    AllBut(Vec<Endpoint>),
+    /// VARZ of these servers is missing.
+    Varz(Vec<SmolStr>),
+    /// These servers run JetStream, and their JSZ is missing.
+    Jsz(Vec<SmolStr>),
+    /// The JSZ of these servers counts streams and does not list them.
+    Streams(Vec<SmolStr>),
+    /// Most verdicts are missing.
+    Verdicts { missing: usize, all: usize },
+}
+
+/// Only what the selected checks require can be lacking.
+pub(super) fn find(replies: &Replies, view: &View<'_>, checks: &[&'static Check]) -> Vec<Lack> {
+    let groups = checks.iter().flat_map(|check| check.required);
+    let needed: Endpoints = groups.filter(|group| group.len() == 1).flat_map(|g| *g).collect();
+    let members = || replies.servers.values().filter(|server| server.is_member);
+    if members().next().is_none() {
+        let has_account = !replies.servers.is_empty() || view.services().next().is_some();
+        let is_needed = needed.contains(&Endpoint::VARZ) || needed.contains(&Endpoint::JSZ);
+        return is_needed.then_some(Lack::Servers { has_account }).into_iter().collect();
+    }
+    let answered = members().fold(Endpoints::default(), |all, server| all.or(server.answered));
+    let basic = Endpoints::of(&BASIC).and(needed);
+    if basic.count() > 2 && basic.without(answered).count() * 2 > basic.count() {
+        let endpoints: BTreeSet<&Endpoint> = view.sightings().map(|one| &one.endpoint).collect();
+        return vec![Lack::AllBut(endpoints.into_iter().cloned().collect())];
+    }
+    let without = |endpoint: Endpoint, applies: fn(&Answering) -> bool| {
+        let lacks = |server: &&Answering| applies(server) && !server.answered.contains(&endpoint);
+        names(members().filter(lacks).filter(|_| needed.contains(&endpoint)))
+    };
+    let varz = without(Endpoint::VARZ, |_| true).map(Lack::Varz);
+    let jsz = without(Endpoint::JSZ, |server| server.jetstream).map(Lack::Jsz);
+    let unlisted = unlisted(view).into_iter().filter_map(|id| replies.servers.get(id));
+    let streams = names(unlisted.filter(|_| needed.contains(&Endpoint::JSZ))).map(Lack::Streams);
+    [varz, jsz, streams].into_iter().flatten().collect()
+}
+
+/// Ids of the servers that count streams and list none, as `/jsz` does without `streams=true`.
+fn unlisted<'a>(view: &View<'a>) -> BTreeSet<&'a str> {
+    let listing = view.jsz().iter().filter(|record| record.streams > 0);
+    let listing: BTreeSet<&str> = listing.map(|record| record.server.id.as_str()).collect();
+    let rows = view.rows::<JetStream>();
+    let counting = rows.filter(|(_, _, row)| row.get(jetstream::STREAMS).is_ok_and(|n| n > 0));
+    counting.map(|(id, _, _)| id).filter(|id| !listing.contains(id)).collect()
+}
+
+/// Their names in order; `None` if there is no server.
+fn names<'a>(servers: impl Iterator<Item = &'a Answering>) -> Option<Vec<SmolStr>> {
+    let mut names: Vec<SmolStr> = servers.map(|server| server.name.clone()).collect();
+    names.sort_unstable();
+    Some(names).filter(|names| !names.is_empty())
+}

@@ -176,6 +176,7 @@ impl Opening<'_> {
         let useless = kind == "bundle" && nested.is_empty();
         let kind = if useless { "foreign" } else { kind };
         if !self.is_new(input, outermost, kind, digest, bytes) {
+            self.saved.extend(saved.into_iter().filter_map(SavedReply::repeated));
             return;
         }
         if useless {

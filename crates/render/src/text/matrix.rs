@@ -74,7 +74,6 @@ pub(super) fn by_server(canvas: &mut Canvas, epochs: &[EpochSurvey]) {
                 let cell = row.entry(endpoint).or_default();
                 match status.as_str() {
                     "ok" => cell.good += 1,
-                    "skipped" => {}
                     other => {
                         let epochs = cell.failed.entry(other.to_owned()).or_default();
                         epochs.insert(epoch.index);
@@ -119,6 +118,7 @@ fn cell_mark(cell: Option<&Cell>) -> char {
         (0, true) => '.',
         (_, true) => '+',
         (0, false) if unsupported => '-',
+        (0, false) if cell.failed.keys().all(|status| status == "skipped") => '.',
         (0, false) => '!',
         (_, false) => '~',
     }
@@ -130,6 +130,7 @@ fn failures<'a>(row: &BTreeMap<&'a str, Cell>) -> BTreeMap<String, Vec<&'a str>>
     for (endpoint, cell) in row {
         for (status, epochs) in cell.failed.iter().filter(|(status, _)| *status != "not_supported")
         {
+            let status = if status == "skipped" { "not asked" } else { status };
             let outcome =
                 format!("{} in {}", status.replace('_', " "), words::epochs(&runs(epochs)));
             failures.entry(outcome).or_default().push(endpoint);

@@ -16,9 +16,12 @@ fn it_exits_with_0_without_findings() {
     let ran = hindsight(&[&"analyze", &even.path()]);
     assert_eq!(ran.code, 0, "{ran:?}");
     assert_eq!(ran.stderr, "");
-    assert!(ran.stdout.starts_with("Nothing wrong in what could be judged.\n"), "{}", ran.stdout);
+    // These epochs have only VARZ and ROUTEZ, which changes the first line and nothing else.
+    let caveat = "Only part of the checks could run: the input has only ROUTEZ and VARZ.\n";
+    assert!(ran.stdout.starts_with(caveat), "{}", ran.stdout);
     let ran = hindsight(&[&"analyze", &even.path(), &"--full"]);
-    assert!(ran.stdout.starts_with("Read 2 files: 2 epochs of system prod"), "{}", ran.stdout);
+    let head = format!("{caveat}Read 2 files: 2 epochs of system prod");
+    assert!(ran.stdout.starts_with(&head), "{}", ran.stdout);
 }
 
 #[test]

@@ -14,8 +14,7 @@ use super::{archives, opened, scenarios};
 const COVERED: [(&str, &str, &str); 10] = [
     ("consumer_metadata", "CONSUMER_006", "finding"),
     ("meta_peer_not_current", "META_001", "finding"),
-    // The gatherer asks no server by name, so nothing proves that one is gone. `META_001` misses it, too.
-    ("server_lost", "HINT_001", "unknown"),
+    ("server_lost", "HINT_001", "finding"),
     ("server_restarted", "SERVER_008", "finding"),
     ("server_unresponsive", "HINT_001", "finding"),
     ("stream_full", "JETSTREAM_003", "finding"),

@@ -111,12 +111,12 @@ fn a_mix_names_silent_servers_too() {
 }
 
 #[test]
-fn an_expected_server_is_silent_unless_every_route_list_lacks_it() {
+fn an_expected_server_is_missed_unless_every_route_list_lacks_it() {
     let expect = |epoch: &mut Epoch| epoch.expect_server("NGONE", "a9", "A", NEW);
     let judged = judge(&uniform().each(expect), &[]);
     assert_eq!(judged.verdicts(CODE, "A"), ["ok"]);
     let judged = judge(&uniform().each(expect).each(|e| e.drop_endpoint(&Endpoint::ROUTEZ)), &[]);
-    assert_eq!(judged.verdicts(CODE, "A"), [SILENT]);
+    assert_eq!(judged.verdicts(CODE, "A"), ["unknown(server_not_included)"]);
     assert_eq!(judged.hidden_by(CODE, 0), ["A/a9"]);
 }
 

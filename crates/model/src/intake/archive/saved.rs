@@ -38,14 +38,23 @@ pub(in crate::intake) struct SavedReply {
     endpoint: Endpoint,
     sender: Sender,
     body: Arc<[u8]>,
+    /// Whether another file has the same bytes.
+    is_repeated: bool,
 }
 
 impl SavedReply {
+    /// A reply in a file with the same bytes as another one. That is a copy, unless it names neither
+    /// server nor time: every healthy server sends the same reply to HEALTHZ.
+    pub(in crate::intake) fn repeated(self) -> Option<Self> {
+        let is_anonymous = self.time.is_none() && self.sender.id.is_none();
+        is_anonymous.then_some(Self { is_repeated: true, ..self })
+    }
+
     fn is_of_service(&self) -> bool {
         Endpoint::VERBS.contains(&self.endpoint)
     }
 
-    /// Its place among all replies. Healthy servers all send the same reply to HEALTHZ.
+    /// Its place among all replies.
     fn place(&self) -> impl Ord + '_ {
         (&self.folder, self.time, &self.endpoint, &self.body, &self.sender.id)
     }
@@ -75,6 +84,7 @@ pub(super) fn find_saved(
             endpoint,
             sender,
             body: Arc::from(body.as_bytes()),
+            is_repeated: false,
         })
     });
     let replies: Vec<SavedReply> = replies.collect();
@@ -88,6 +98,7 @@ pub(in crate::intake) fn assemble_saved(
     mut saved: Vec<SavedReply>,
 ) -> (Vec<Assembled>, Vec<Problem>) {
     name_senders(&mut saved);
+    saved.retain(|reply| !reply.is_repeated || reply.sender.id.is_some());
     saved.order_by(|a, b| a.place().cmp(&b.place()));
     saved.dedup_by(|a, b| a.place() == b.place());
     let (mut epochs, mut problems) = (Vec::new(), Vec::new());

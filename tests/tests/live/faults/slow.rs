@@ -75,8 +75,8 @@ fn a_mute_service_is_silent_and_gone_once_its_server_drops_it() {
     assert_eq!(judged.verdicts("SERVICE_002", "APP/orders"), ["ok"; 7]);
 }
 
-/// The same over gateways and leaf connections. No peer can name a server that is alone in its
-/// cluster, so its verdict is unknown until it answers again.
+/// The same over gateways and leaf connections. A server that is alone in its cluster is
+/// unresponsive until it answers again.
 #[test]
 fn services_of_other_clusters_and_leaf_nodes_are_unknown_until_they_are_cut_off() {
     let judged = judged("hung-afar");
@@ -91,7 +91,7 @@ fn services_of_other_clusters_and_leaf_nodes_are_unknown_until_they_are_cut_off(
         assert_eq!(finding.details["servers"], serde_json::json!([server]), "{service}");
     }
     assert_eq!(judged.verdicts("SERVICE_002", "APP/orders"), ["ok"; 7]);
-    let alone = "unknown(no_peer)";
+    let alone = "finding";
     for (server, verdicts) in [
         ("A/a1", ["ok"; 7]),
         ("A/a2", ["ok"; 7]),

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use nats_hindsight_analyzer::engine::{Follower, Options, VerdictRow};
-use nats_hindsight_analyzer::report::{Finding, Severity, Subject, SystemReport};
+use nats_hindsight_analyzer::report::{Event, Finding, Severity, Subject, SystemReport};
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::Status;
@@ -80,7 +80,7 @@ fn assert_ends_are_proven(judged: &Judged, case: &str) {
     let at_end = judged.log.iter().filter(found_at_end).count();
     assert_eq!(system.findings.iter().filter(is_at_end).count(), at_end, "{case}");
     let headline = &system.headline;
-    for row in system.events.iter().flat_map(|event| event.each_row()).filter(|row| row.line.open) {
+    for row in system.events.iter().flat_map(Event::each_row).filter(|row| row.line.open) {
         let first = system.findings.iter().find(|finding| finding.id == row.ids[0]).unwrap();
         assert_eq!(row.line.is_current(), is_at_end(&first), "{case}: {}", row.line.says);
         if !row.line.is_current() {

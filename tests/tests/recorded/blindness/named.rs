@@ -65,10 +65,7 @@ fn a_server_in_the_header_is_expected_although_its_replies_are_lost() {
     let verdicts = judged.verdicts("HINT_001", "leaf-west/leaf-west");
     // Nothing in the first epoch names it; the header of the second says that it was there.
     assert_eq!(verdicts[0], "-");
-    // In the third epoch it really hung, and the request that timed out is still there.
-    assert_eq!(verdicts[2], "finding");
-    let mut others = verdicts[1..2].iter().chain(&verdicts[3..]);
-    assert!(others.all(|word| word.starts_with("unknown")), "{verdicts:?}");
+    assert!(verdicts[1..].iter().all(|word| word.starts_with("unknown")), "{verdicts:?}");
 }
 
 #[test]

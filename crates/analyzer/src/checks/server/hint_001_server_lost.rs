@@ -236,7 +236,7 @@ impl State {
             (true, _, true) => Fate::Unknown(Reason::Contradiction),
             (_, false, false) => Fate::Unknown(Reason::NotAsked),
             _ if is_dropped => Fate::Lost,
-            (_, timed_out, _) if is_known_to_be_silent(member, timed_out, census) => {
+            (_, timed_out, _) if is_known_to_be_silent(cluster, member, timed_out, census) => {
                 Fate::Unresponsive
             }
             _ if cluster.answered.is_empty() => Fate::Unknown(Reason::NoPeer),
@@ -247,9 +247,17 @@ impl State {
 
 /// Whether an unanswered request proves anything without the word of peers. The system account does not
 /// reach a leaf node of another system, and a server without a name may be back under a new id.
-fn is_known_to_be_silent(member: &Member, timed_out: bool, census: &Census) -> bool {
+fn is_known_to_be_silent(
+    cluster: &Cluster,
+    member: &Member,
+    timed_out: bool,
+    census: &Census,
+) -> bool {
     let is_beyond = census.expected.server(&member.id).is_some_and(|server| server.by_account);
-    !is_beyond && (timed_out || member.name != member.id || member.url.is_some())
+    // Older headers do not mark such leaf nodes. They never answer VARZ, which has the address.
+    let was_in_reach = member.address.is_some() || cluster.key != member.name;
+    let is_named = member.name != member.id;
+    !is_beyond && (timed_out || member.url.is_some() || (is_named && was_in_reach))
 }
 
 /// A member that is missing, and what is known of its end.

@@ -96,7 +96,7 @@ fn the_headline_names_the_server_that_the_meta_group_misses() {
 #[test]
 fn the_headline_counts_what_it_has_no_room_for() {
     let headline = recorded("client-faults").report.systems[0].headline.says.to_string();
-    assert!(headline.ends_with("; 4 more warnings."), "{headline}");
+    assert!(headline.ends_with("; 3 more warnings."), "{headline}");
 }
 
 #[test]

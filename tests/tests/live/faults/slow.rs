@@ -76,7 +76,7 @@ fn a_mute_service_is_silent_and_gone_once_its_server_drops_it() {
 }
 
 /// The same over gateways and leaf connections. A server that is alone in its cluster is
-/// unresponsive until it answers again.
+/// unresponsive until it answers again. A leaf node that the system account never reached is unknown.
 #[test]
 fn services_of_other_clusters_and_leaf_nodes_are_unknown_until_they_are_cut_off() {
     let judged = judged("hung-afar");
@@ -91,11 +91,11 @@ fn services_of_other_clusters_and_leaf_nodes_are_unknown_until_they_are_cut_off(
         assert_eq!(finding.details["servers"], serde_json::json!([server]), "{service}");
     }
     assert_eq!(judged.verdicts("SERVICE_002", "APP/orders"), ["ok"; 7]);
-    let alone = "finding";
+    let alone = "unknown(no_peer)";
     for (server, verdicts) in [
         ("A/a1", ["ok"; 7]),
         ("A/a2", ["ok"; 7]),
-        ("B/b1", ["ok", alone, alone, "ok", "ok", "ok", "ok"]),
+        ("B/b1", ["ok", "finding", "finding", "ok", "ok", "ok", "ok"]),
         ("leaf-west/leaf-west", ["ok", alone, alone, alone, alone, "ok", "ok"]),
     ] {
         assert_eq!(judged.verdicts("HINT_001", server), verdicts, "{server}");

@@ -46,11 +46,7 @@ fn a_hung_server_leads_every_format_of_a_single_archive() {
 #[test]
 fn a_hung_server_without_peers_is_a_warning_too() {
     let report = report(&Recording::epoch("hung-afar", 1).open());
-    assert!(
-        says(&report).starts_with("Servers b1 and leaf-west do not answer"),
-        "{}",
-        says(&report)
-    );
+    assert!(says(&report).starts_with("Server b1 does not answer"), "{}", says(&report));
     assert_eq!(report.systems[0].headline.severity, Some(Severity::Warning));
 }
 

@@ -16,8 +16,8 @@
 //! While an epoch is judged, the next few are observed in parallel, so memory does not grow with the
 //! length of the sequence.
 
-mod blame;
 mod by_subject;
+mod collector_gaps;
 mod coverage;
 mod findings;
 mod fold;
@@ -46,7 +46,7 @@ use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::systems::{self, System};
 use rayon::ThreadPool;
 
-pub(crate) use self::blame::noted_causes;
+pub(crate) use collector_gaps::noted_causes;
 pub use fold::VerdictRow;
 pub use follow::{Follower, News};
 pub(crate) use observe::unknown_lines;
@@ -190,7 +190,7 @@ fn report_of(
 ) -> Report {
     Report {
         report: "nats-hindsight",
-        version: "1.1",
+        version: "1.2",
         tool: env!("CARGO_PKG_VERSION"),
         rules: registry::digest(),
         inputs,

@@ -12,7 +12,7 @@ use nats_hindsight_model::{JoinCache, View};
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
 use rayon::prelude::*;
 
-use super::blame::{Blame, noted_causes};
+use super::collector_gaps::{CollectorGaps, noted_causes};
 use super::coverage::Requests;
 use super::overview::Joins;
 use super::roll::Replies;
@@ -31,7 +31,7 @@ pub(super) struct Observed {
     /// How the requests went.
     pub(super) requests: Requests,
     /// The gaps that no server is to blame for.
-    pub(super) blame: Blame,
+    pub(super) gaps: CollectorGaps,
     /// How they went for each server.
     pub(super) replies: Replies,
     /// What could not be used.
@@ -97,7 +97,7 @@ pub(super) fn observe(
         outputs,
         joins: of_most,
         requests: Requests::of(&epoch, &wanted),
-        blame: Blame::of(&epoch, index.was_interrupted(&epoch)),
+        gaps: CollectorGaps::of(&epoch, index.was_interrupted(&epoch)),
         replies: Replies::of(&epoch, &View::new(&epoch, all, &joins), checks),
         epoch: summarize(index, &epoch, context),
         problems: index.problems.iter().cloned().chain(problems).collect(),

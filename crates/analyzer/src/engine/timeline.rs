@@ -121,7 +121,7 @@ impl<'a> Timeline<'a> {
 
     /// Lets all checks judge the next epoch.
     pub(super) fn judge(&mut self, observed: Observed, track: usize) -> EpochRow {
-        let Observed { epoch, outputs, joins, requests, blame, replies, problems } = observed;
+        let Observed { epoch, outputs, joins, requests, gaps, replies, problems } = observed;
         let context = epoch.context;
         self.add_problems(&problems, &epoch);
         self.coverage.add(context.epoch, &requests);
@@ -145,7 +145,7 @@ impl<'a> Timeline<'a> {
             .map(|((output, state), check)| {
                 let state = state.as_mut().filter(|_| in_order);
                 let mut judgement = judgement(check, self.options, output, state, context)?;
-                blame.correct(&mut judgement, check.endpoints(), check.required);
+                gaps.correct(&mut judgement, check.endpoints(), check.required);
                 Some(judgement)
             })
             .collect();

@@ -91,7 +91,7 @@ fn a_condition_beyond_a_limit_is_refused_with_the_limit() {
             "code = 'ACME_001'\nslug = 'deep'\ntitle = 'deep'\nseverity = 'info'\ntable = 'streams'\n\
              says = 'is deep'\nsteps = ['look']\nwhy = '-'\nharmless = '-'\nfinding = '{condition}'\n"
         );
-        std::fs::write(checks.path().join("deep.toml"), check).unwrap();
+        fs::write(checks.path().join("deep.toml"), check).unwrap();
         let ran = hindsight(&[&"checks", &"--own-checks", &checks.path()]);
         assert!(ran.code == 2 && ran.stderr.contains(limit), "{}", ran.stderr);
     }

@@ -134,7 +134,13 @@ fn refused_leafs<'a>(
             && ending.is_some_and(|ending| ending.is_of_leafs)
     };
     let (server_id, bare) = (page.server, page.bare);
-    page.row.below().filter(is_refused).map(move |row| Told { row, server, server_id, bare })
+    page.row.below().filter(is_refused).map(move |row| Told {
+        row,
+        server,
+        server_id,
+        bare,
+        implied_account: None,
+    })
 }
 
 /// The clients on some pages. The collector is none.

@@ -46,7 +46,7 @@ struct Gap {
 
 /// The gaps of one epoch. It is empty unless the collector is the cause of one.
 #[derive(Default)]
-pub(super) struct Blame {
+pub(super) struct CollectorGaps {
     interrupted: bool,
     gaps: Vec<Gap>,
     /// Endpoints that the collector was told to ask.
@@ -61,7 +61,7 @@ pub(crate) fn noted_causes(epoch: &Epoch) -> BTreeSet<(&'static str, String)> {
     epoch.captures.iter().filter_map(noted).collect()
 }
 
-impl Blame {
+impl CollectorGaps {
     pub(super) fn of(epoch: &Epoch, interrupted: bool) -> Self {
         if !interrupted && epoch.captures.iter().all(|capture| capture.cause().is_none()) {
             return Self::default();

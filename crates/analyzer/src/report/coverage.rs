@@ -40,8 +40,9 @@ const TOO_EARLY: [&str; 2] = ["first_epoch", "history_short"];
 /// Reasons that a recording with more requests would cure.
 const NOT_ASKED: [&str; 2] = ["not_asked", "connections_selected"];
 
-/// Reasons that lie in the kind of input, however complete it is: only the collector times replies.
-const NOT_RECORDABLE: [&str; 1] = ["clock_untimed"];
+/// Reasons that remain however complete the input is: only the collector times replies, and no endpoint
+/// says whether a server lets anonymous clients in.
+const NOT_RECORDABLE: [&str; 2] = ["clock_untimed", "login_unproven"];
 
 /// Whether a reason tells of a gap in the recording. Nobody misses what nobody asked for.
 pub(crate) fn is_gap(reason: &str) -> bool {

@@ -69,7 +69,7 @@ pub enum Reason {
     JwtUnreadable,
     /// A server stopped looking at its health at an earlier error.
     EarlierError,
-    /// The recording does not show as which users clients connect, or nothing tells them apart.
+    /// An older collector hid the users of connections, and nothing tells them apart.
     UserHidden,
     /// The collector was stopped before the end of the epoch.
     Interrupted,
@@ -79,14 +79,13 @@ pub enum Reason {
     AccountsIncomplete,
     /// A monitoring URL leads to several servers.
     SharedUrl,
+    /// No connection shows whether a server with only a system account requires a login.
+    LoginUnproven,
 }
-
-const SEE_USERS: &str = "record another epoch with this release of hindsight; for SERVER_007, first \
-                         try to connect without credentials";
 
 impl Reason {
     /// All of them.
-    pub const ALL: [Self; 37] = [
+    pub const ALL: [Self; 38] = [
         Self::NotSeen,
         Self::OutOfOrder,
         Self::CheckFailed,
@@ -124,6 +123,7 @@ impl Reason {
         Self::LeafLimit,
         Self::AccountsIncomplete,
         Self::SharedUrl,
+        Self::LoginUnproven,
     ];
 
     /// Stable name, as in the report.
@@ -162,6 +162,7 @@ impl Reason {
             Self::JwtUnreadable => "jwt_unreadable",
             Self::EarlierError => "earlier_error",
             Self::UserHidden => "user_hidden",
+            Self::LoginUnproven => "login_unproven",
             Self::Interrupted => "interrupted",
             Self::LeafLimit => "leaf_limit",
             Self::AccountsIncomplete => "accounts_incomplete",
@@ -246,7 +247,8 @@ impl Reason {
             Self::EarlierError => {
                 "the server stopped looking at its health when it found something else to be wrong"
             }
-            Self::UserHidden => "the recording does not show as which users clients connect",
+            Self::UserHidden => "an older collector hid which user each connection has",
+            Self::LoginUnproven => "no connection shows whether clients need a login",
             Self::Interrupted => {
                 "the recording was interrupted before the collector had asked everything"
             }
@@ -284,8 +286,10 @@ impl Reason {
             Self::FirstEpoch | Self::Electing | Self::Contradiction | Self::NotMeasured => {
                 "record another epoch"
             }
-            Self::UserHidden => SEE_USERS,
-            Self::AccountsIncomplete => "record another epoch with this release of hindsight",
+            Self::UserHidden | Self::AccountsIncomplete => {
+                "record another epoch with this release of hindsight"
+            }
+            Self::LoginUnproven => "try to connect without credentials, then record another epoch",
             Self::HistoryShort => "record for longer",
             Self::NotAsked => {
                 "record with --profile standard or full, and a connection to the system account \

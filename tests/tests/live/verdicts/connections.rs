@@ -63,7 +63,7 @@ fn a_server_with_only_a_system_account_is_open_to_everybody() {
     for version in [V2_10_PATCHED, V2_15] {
         assert_eq!(
             verdicts(&start(version, SYSTEM_ACCOUNT)),
-            ["unknown(user_hidden)"],
+            ["unknown(login_unproven)"],
             "{version}"
         );
         let (system, client) = open_server(version);
@@ -89,7 +89,7 @@ fn an_authorization_block_beside_a_system_account_is_not_accused() {
     for version in [V2_10_PATCHED, V2_15] {
         let system = start(version, &format!("{SYSTEM_ACCOUNT}\n{users}"));
         let _client = connect(&system, Some("nats-exporter")).unwrap();
-        assert_eq!(verdicts(&system), ["unknown(user_hidden)"], "{version}");
+        assert_eq!(verdicts(&system), ["unknown(login_unproven)"], "{version}");
         assert!(connect(&system, None).is_err());
         wait_for_closed(&system, "Authentication Failure", 1);
         assert_eq!(verdicts(&system), ["ok"], "{version}");

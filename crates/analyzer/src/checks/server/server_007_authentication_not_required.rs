@@ -74,7 +74,7 @@ impl RowCheck for AuthenticationNotRequired {
         let loaded = server.get(server::CONFIG_LOADED)?;
         let known = past.take().filter(|(of, _)| *of == loaded).map(|(_, proof)| proof);
         let (proof, facts) = logins::proof(server, loaded);
-        let proof = proof.or(known).ok_or(Reason::UserHidden)?;
+        let proof = proof.or(known).ok_or(Reason::LoginUnproven)?;
         *past = Some((loaded, proof));
         if proof == Proof::LoginRequired {
             return Ok(Outcome::Ok);

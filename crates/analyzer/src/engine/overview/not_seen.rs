@@ -3,7 +3,7 @@
 use crate::report::{EpochRow, Sentence, Subject, SystemReport};
 use std::collections::BTreeSet;
 
-use crate::verdict::Why;
+use crate::verdict::{Reason, Why};
 use crate::words::{count, duration_ms, second_beside};
 
 /// Most names of silent servers.
@@ -35,6 +35,7 @@ pub(super) fn not_seen(report: &SystemReport, is_clear: bool) -> Vec<Sentence> {
         let text = format!("{missing} of {total} judgements are missing{}", why(report));
         all.push(text.into());
     }
+    all.extend(unproven_logins(report));
     if all.is_empty() && is_clear {
         all.push("nothing that was asked for is missing".into());
     }
@@ -46,6 +47,14 @@ pub(super) fn not_seen(report: &SystemReport, is_clear: bool) -> Vec<Sentence> {
         all.push(format!("{checks} requests that were not made; see `hindsight inspect`").into());
     }
     all
+}
+
+/// This is no gap in the recording, but a server that is open to everybody must not pass in silence.
+fn unproven_logins(report: &SystemReport) -> Option<Sentence> {
+    let blind = report.blind.iter().find(|blind| blind.reason == Reason::LoginUnproven.name())?;
+    let names: Vec<&str> = blind.subjects.iter().map(Subject::short_name).collect();
+    let text = Sentence::from("whether clients of ").names(&names, NAMES);
+    Some(text.text(" need a login; see `hindsight explain SERVER_007`"))
 }
 
 /// Judgements that lack something that was asked for.

@@ -135,6 +135,7 @@ impl<'a> Follower<'a> {
     /// The findings that last as a report, for outputs that show the present.
     pub fn report(&self, last: &EpochRow) -> Report {
         let mut system = SystemReport {
+            range: None,
             system: self.timeline.label.clone(),
             headline: Headline::default(),
             events: Vec::new(),

@@ -29,8 +29,11 @@ impl Fold<'_> {
             totals.subjects = intervals.iter().count();
         }
         let range = Range::of(self.options, &epochs);
+        let covered = range.runs(&(0..epochs.len()).collect());
+        let is_whole = covered == [[0, epochs.len().saturating_sub(1)]];
         let mut report = SystemReport {
             system,
+            range: (!is_whole && !epochs.is_empty()).then(|| covered.clone()),
             findings: self.findings(&epochs, &range),
             unknowns: self.unknowns.by_check(&self.checks, &self.numbers, &range),
             blind: self.unknowns.by_cause(&self.checks, &self.numbers, &range),
@@ -49,7 +52,6 @@ impl Fold<'_> {
         let rest = (self.numbers, self.intervals, self.unknowns);
         pool.spawn(move || drop(rest));
         show_names(&mut report, &self.names);
-        let covered = range.runs(&(0..report.epochs.len()).collect());
         let caveat = covered.last().map(|[_, last]| Caveat::of(&report, &self.presences, *last));
         overview::complete(&mut report, &caveat.unwrap_or_default());
         report

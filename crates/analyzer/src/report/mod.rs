@@ -168,6 +168,10 @@ pub struct SystemReport {
     pub events: Vec<Event>,
     /// Epochs in the order of the timeline.
     pub epochs: Vec<EpochRow>,
+    /// Runs of the epochs that the report covers, if a time range leaves out others.
+    /// Empty if the range contains no epoch of this system; absent if it leaves out none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub range: Option<Vec<[usize; 2]>>,
     /// Findings, worst and newest first.
     pub findings: Vec<Finding>,
     /// Judgements that are missing, grouped by check.

@@ -34,7 +34,7 @@ pub struct Headline {
     pub first_step: Sentence,
     /// What the recording does not show, one sentence each.
     pub not_seen: Vec<Sentence>,
-    /// Whether all epochs are complete, no judgement is missing and there is no `caveat`.
+    /// Whether all epochs are complete, no judgement is missing, and there is no `caveat` and no `range`.
     /// Only then nothing wrong is good news.
     pub complete: bool,
     /// What was recorded.

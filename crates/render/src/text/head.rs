@@ -128,6 +128,10 @@ fn not_seen(report: &Report) -> Vec<String> {
 
 fn not_seen_of(system: &SystemReport) -> Vec<String> {
     let mut parts = Vec::new();
+    if system.range.is_some() {
+        // The headline puts the range first.
+        parts.extend(system.headline.not_seen.first().map(ToString::to_string));
+    }
     if system.epochs.len() == 1 {
         parts.push("one epoch only, so changes over time cannot be seen".to_owned());
     }

@@ -89,6 +89,7 @@ fn system(epochs: usize) -> SystemReport {
         digest: "sha256:00".into(),
     };
     SystemReport {
+        range: None,
         system: "prod".into(),
         headline: Headline::default(),
         events: vec![],

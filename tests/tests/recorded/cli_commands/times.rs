@@ -74,6 +74,30 @@ fn a_range_without_an_epoch_is_a_usage_error_that_names_the_times() {
 }
 
 #[test]
+fn a_report_says_that_it_covers_only_a_range() {
+    let range = ["--from", "12:20:58", "--to", "12:21:36"];
+    assert_eq!(system(&range)["range"], serde_json::json!([[1, 2]]));
+    assert_eq!(system(&["--to", "2026-11-21"]), system(&[]));
+    for format in ["text", "html", "markdown", "sarif", "junit", "github"] {
+        for more in [&[][..], &["--full"]] {
+            let ran = run("analyze", &[&range, more, &["--format", format]].concat());
+            let text = ran.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
+            assert!(text.contains("covers only 2 of 6 epochs"), "{format} {more:?}: {text}");
+        }
+    }
+}
+
+#[test]
+fn a_system_outside_the_range_gets_no_all_clear() {
+    let other = fixtures().join("stream-faults");
+    let ran = run("analyze", &[other.to_str().unwrap(), "--to", "2026-11-21", "--format", "json"]);
+    let systems = ran.report()["systems"].take();
+    let outside = systems.as_array().unwrap().iter().find(|one| one["range"].is_array()).unwrap();
+    assert_eq!(outside["range"], serde_json::json!([]));
+    assert!(outside["headline"]["says"].to_string().contains("No epoch"), "{outside}");
+}
+
+#[test]
 fn an_exception_lasts_through_its_last_day() {
     let folder = tempfile::tempdir().unwrap();
     let config = folder.path().join("hindsight.toml");

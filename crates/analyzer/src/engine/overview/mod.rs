@@ -6,6 +6,7 @@ mod events;
 mod headline;
 mod histories;
 mod not_seen;
+mod range;
 mod rows;
 mod says;
 mod since;
@@ -20,6 +21,7 @@ pub(super) fn complete(report: &mut SystemReport, caveat: &Caveat) {
     explain(&mut report.findings);
     report.events = events::events(&report.findings);
     report.headline = headline::headline(report, caveat);
+    range::limit_headline(report);
 }
 
 /// Adds to findings their sentences and causes.

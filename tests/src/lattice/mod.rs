@@ -6,7 +6,7 @@
 //! |---|---|
 //! | `ok` | `ok`, `unknown`; in epochs whose captures record time-outs also `HINT_001` `unresponsive` and `SERVICE_002` `silent`; after a lost epoch also what that one had found |
 //! | `finding` | `finding`, `unknown`; `ok` if it compares with the first epoch, and that was lost |
-//! | `unknown` | `unknown`; after a lost epoch also what that one had found; `ok` if nothing is left that names the server that hid it |
+//! | `unknown` | `unknown`; in epochs whose captures record time-outs also `HINT_001` `unresponsive`; after a lost epoch also what that one had found; `ok` if nothing is left that names the server that hid it |
 //! | `not_applicable` | `not_applicable`, `unknown` |
 //! | nothing | nothing, `unknown`; `not_applicable` if a lost epoch said that it ended |
 //! | anything | nothing, if all records that name the subject are gone |
@@ -182,7 +182,9 @@ impl Move<'_> {
         match (self.before.verdict, now.verdict) {
             (_, "unknown") => true,
             ("ok", "finding") => self.is_silence() || self.is_late(),
-            ("unknown", "finding") => self.is_late(),
+            ("unknown", "finding") => {
+                self.is_late() || (self.key.0 == "HINT_001" && self.is_silence())
+            }
             // Nothing is left that tells of a server that hid the answer.
             ("unknown", "ok") => {
                 let epoch = self.lattice.place(&self.key.2);

@@ -1,6 +1,7 @@
 //! The servers of one epoch: which answered, which peers they list, and how requests to each went.
 
 mod ports;
+mod requests;
 mod servers;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,7 +9,6 @@ use std::sync::Arc;
 
 use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_snapshot::Endpoint;
-use nats_hindsight_snapshot::lines::Status;
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::clocks::later_by_us;
@@ -50,6 +50,8 @@ pub struct Census {
     /// The monitoring URL at which a server without a reply was asked, by its id.
     ports: BTreeMap<SmolStr, SmolStr>,
     gathered: bool,
+    /// Servers whose requests timed out on the way through another server that answered nothing.
+    cut_off: BTreeSet<SmolStr>,
 }
 
 /// One server process.
@@ -215,10 +217,11 @@ impl Census {
         add_missing_clusters(&mut servers, &routes);
         let expected = Arc::clone(&tables.header().expects);
         let counting = servers.values().filter(|s| s.active_servers.is_some()).count() as u64;
-        let requests = requests(tables);
+        let requests = requests::by_target(tables);
         let beyond = beyond(tables, &routes);
         let gathered = tables.header().format.name == GATHERER && tables.whole();
         let ports = BTreeMap::new();
+        let cut_off = requests::cut_off(tables, &servers);
         let census = Self {
             servers,
             routes,
@@ -229,6 +232,7 @@ impl Census {
             beyond,
             ports,
             gathered,
+            cut_off,
         };
         Self { ports: ports::of_missing(&census), ..census }
     }
@@ -278,6 +282,12 @@ impl Census {
     /// is there, it did not answer.
     pub fn was_gathered(&self) -> bool {
         self.gathered
+    }
+
+    /// Whether the requests to a server may never have reached it, because the server that the
+    /// collector was connected to answered nothing either.
+    pub fn was_cut_off(&self, id: &str) -> bool {
+        self.cut_off.contains(id)
     }
 }
 
@@ -363,26 +373,4 @@ fn add_details(servers: &mut Servers, tables: &Tables<'_>, by_peers: &BTreeMap<S
 
 fn age(now: Option<Timestamp>, start: Option<Timestamp>) -> Option<i64> {
     Some((now?.as_millisecond() - start?.as_millisecond()).max(0))
-}
-
-fn requests(tables: &Tables<'_>) -> BTreeMap<SmolStr, ServerRequests> {
-    let mut all: BTreeMap<SmolStr, ServerRequests> = BTreeMap::new();
-    for capture in tables.captures().filter(|capture| capture.service.is_none()) {
-        let Some(target) = &capture.target else { continue };
-        let requests = all.entry(target.into()).or_default();
-        let first = match capture.status {
-            Status::Ok | Status::Partial | Status::TooLarge => {
-                requests.answered = true;
-                continue;
-            }
-            Status::Timeout => &mut requests.timeout,
-            Status::NoResponders => &mut requests.no_responders,
-            _ => continue,
-        };
-        first.get_or_insert_with(|| Unanswered {
-            endpoint: capture.endpoint.clone(),
-            recorded: !capture.attempts.is_empty(),
-        });
-    }
-    all
 }

@@ -257,7 +257,8 @@ fn is_known_to_be_silent(
     // Older headers do not mark such leaf nodes. They never answer VARZ, which has the address.
     let was_in_reach = member.address.is_some() || cluster.key != member.name;
     let is_named = member.name != member.id;
-    !is_beyond && (timed_out || member.url.is_some() || (is_named && was_in_reach))
+    let was_reached = !census.was_cut_off(&member.id);
+    !is_beyond && was_reached && (timed_out || member.url.is_some() || (is_named && was_in_reach))
 }
 
 /// A member that is missing, and what is known of its end.

@@ -105,7 +105,8 @@ impl HttpClient {
     /// The same client without its open connection. A load balancer may choose another server only
     /// for a new connection.
     pub(crate) fn reconnected(&self) -> Self {
-        Self { target: self.target.clone(), agent: self.agent.config().clone().into() }
+        // A CA file that is being replaced is no reason to give up on the port.
+        Self::new(&self.target).unwrap_or_else(|_| self.clone())
     }
 
     /// Requests one path on a thread of its own.

@@ -51,11 +51,16 @@ fn rule(check: &Check) -> Value {
         "fullDescription": { "text": plain::cut(&meaning, DESCRIPTION) },
         "help": {
             "text": section(check.page, "What to do").unwrap_or(check.page),
-            "markdown": check.page,
+            "markdown": for_readers(check.page),
         },
         "helpUri": format!("{PAGES}/{}.md", check.code),
         "defaultConfiguration": { "level": level(check.severity) },
     })
+}
+
+/// A check's page without the rule and its blind spots, which the reader of an alert does not need.
+fn for_readers(page: &str) -> &str {
+    page.split("\n## How it is decided").next().unwrap_or(page)
 }
 
 /// The text below a heading of a check's page.

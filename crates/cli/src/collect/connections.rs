@@ -65,20 +65,20 @@ pub(super) struct ConnectionArgs {
     #[arg(long, value_name = "URL", num_args = 1.., help_heading = "Monitoring ports")]
     pub(super) http: Vec<String>,
 
-    /// Trust the certificates in this file, and connect only with TLS [env: NATS_CA]
-    #[arg(long, visible_alias = "tlsca", value_name = "FILE", help_heading = "All connections")]
+    /// Trust the certificates in this file, and connect only with TLS (also `--tlsca`) [env: NATS_CA]
+    #[arg(long, alias = "tlsca", value_name = "FILE", help_heading = "All connections")]
     pub(super) tls_ca: Option<PathBuf>,
 
-    /// File with the client certificate [env: NATS_CERT]
-    #[arg(long, visible_alias = "tlscert", value_name = "FILE", help_heading = "All connections")]
+    /// File with the client certificate (also `--tlscert`) [env: NATS_CERT]
+    #[arg(long, alias = "tlscert", value_name = "FILE", help_heading = "All connections")]
     pub(super) tls_cert: Option<PathBuf>,
 
-    /// File with the key of the client certificate [env: NATS_KEY]
-    #[arg(long, visible_alias = "tlskey", value_name = "FILE", help_heading = "All connections")]
+    /// File with the key of the client certificate (also `--tlskey`) [env: NATS_KEY]
+    #[arg(long, alias = "tlskey", value_name = "FILE", help_heading = "All connections")]
     pub(super) tls_key: Option<PathBuf>,
 
-    /// Start TLS before the server sends anything
-    #[arg(long, visible_alias = "tlsfirst", help_heading = "All connections")]
+    /// Start TLS before the server sends anything (also `--tlsfirst`)
+    #[arg(long, alias = "tlsfirst", help_heading = "All connections")]
     pub(super) tls_first: bool,
 
     /// Prefix of inboxes, if permissions require another one than `_INBOX`

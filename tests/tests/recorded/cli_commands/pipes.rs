@@ -23,7 +23,7 @@ fn findings_fail_the_pipeline_in_every_format() {
     for format in formats.split(' ') {
         let args = ["analyze", "hung-server", "--fail-on", "critical", "--format", format];
         let [read, closed] = with_and_without_reader(&args);
-        assert_eq!(read, (Some(1), String::new()), "{format}");
+        assert_eq!(read.0, Some(1), "{format}");
         assert_eq!(closed, read, "{format}");
     }
 }

@@ -89,8 +89,8 @@ fn a_report_says_that_it_covers_only_a_range() {
 
 #[test]
 fn a_system_outside_the_range_gets_no_all_clear() {
-    let other = fixtures().join("stream-faults");
-    let ran = run("analyze", &[other.to_str().unwrap(), "--to", "2026-11-21", "--format", "json"]);
+    let other = fixtures().join("bundles/healthy/epoch-000.zip");
+    let ran = run("analyze", &[other.to_str().unwrap(), "--from", "12:00", "--format", "json"]);
     let systems = ran.report()["systems"].take();
     let outside = systems.as_array().unwrap().iter().find(|one| one["range"].is_array()).unwrap();
     assert_eq!(outside["range"], serde_json::json!([]));

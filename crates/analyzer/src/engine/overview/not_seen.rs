@@ -31,8 +31,10 @@ pub(super) fn not_seen(report: &SystemReport, is_clear: bool) -> Vec<Sentence> {
     let missing = missing(report);
     if missing > 0 {
         let made: usize = report.checks.iter().map(|check| check.ok + check.finding).sum();
-        let total = made + missing;
-        let text = format!("{missing} of {total} judgements are missing{}", why(report));
+        // The totals of the checks count all epochs, also those outside a time range.
+        let of =
+            if report.range.is_some() { String::new() } else { format!(" of {}", made + missing) };
+        let text = format!("{missing}{of} judgements are missing{}", why(report));
         all.push(text.into());
     }
     all.extend(unproven_logins(report));
@@ -59,10 +61,9 @@ fn unproven_logins(report: &SystemReport) -> Option<Sentence> {
 
 /// Judgements that lack something that was asked for.
 pub(super) fn missing(report: &SystemReport) -> usize {
-    let missing: usize = report.checks.iter().map(|check| check.unknown).sum();
-    let others = report.unknowns.iter().filter(|unknown| !unknown.is_gap());
+    let gaps = report.unknowns.iter().filter(|unknown| unknown.is_gap());
     let epochs = |runs: &[[usize; 2]]| runs.iter().map(|[from, to]| to - from + 1).sum::<usize>();
-    missing.saturating_sub(others.map(|unknown| unknown.count * epochs(&unknown.epochs)).sum())
+    gaps.map(|unknown| unknown.count * epochs(&unknown.epochs)).sum()
 }
 
 /// The reason for most of the missing judgements, unless it is a missing server, which is named anyway.

@@ -48,6 +48,9 @@ pub(super) fn not_seen(report: &SystemReport, is_clear: bool) -> Vec<Sentence> {
         let checks = count(unasked.len(), "check needs", "checks need");
         all.push(format!("{checks} requests that were not made; see `hindsight inspect`").into());
     }
+    if all.is_empty() {
+        all.push("nothing beyond what the headline says".into());
+    }
     all
 }
 

@@ -1,8 +1,9 @@
 //! `HINT_001`: a server that was there does not answer any more.
 
+mod loss;
 mod replacements;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use nats_hindsight_model::View;
@@ -11,18 +12,16 @@ use nats_hindsight_model::clusters::{Cluster, ClusterTracker, Clusters, Member, 
 use nats_hindsight_model::epoch::{Leave, PeerRecord};
 use nats_hindsight_model::events::{Events, Farewell, Farewells};
 use nats_hindsight_snapshot::Endpoint;
-use serde_json::{Value, json};
+use serde_json::Value;
 use smol_str::SmolStr;
 
+use self::loss::Loss;
 use self::replacements::{Replacements, SeatKey};
 use crate::check::{Check, Follow, Scan};
 use crate::checks::subjects::server;
-use crate::report::{Severity, rfc3339};
+use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{
-    Citation, Claim, EpochContext, Fact, FindingDraft, Judging, Phrase, Reason, Verb, entry,
-    millis_between,
-};
+use crate::verdict::{Citation, EpochContext, Fact, Judging, Reason, entry, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_001",
@@ -259,123 +258,6 @@ fn is_known_to_be_silent(
     let is_named = member.name != member.id;
     let was_reached = !census.was_cut_off(&member.id);
     !is_beyond && was_reached && (timed_out || member.url.is_some() || (is_named && was_in_reach))
-}
-
-/// A member that is missing, and what is known of its end.
-struct Loss<'a> {
-    kind: &'static str,
-    replaced_by: Option<SmolStr>,
-    notice: Notice,
-    member: &'a Member,
-    /// Servers that still list it.
-    named_by: Vec<SmolStr>,
-}
-
-impl Loss<'_> {
-    fn draft(&self, long_gone: bool, evidence: Vec<Fact>) -> FindingDraft {
-        let mild = self.notice.is_lame_duck() || self.replaced_by.is_some() || long_gone;
-        FindingDraft {
-            severity: if mild { Severity::Info } else { Severity::Warning },
-            claim: self.claim(),
-            summary: self.summary(),
-            key_fields: BTreeMap::from([("kind", self.kind.into())]),
-            details: self.details(),
-            evidence,
-            members: BTreeSet::from([self.member.seat.clone()]),
-        }
-    }
-
-    fn claim(&self) -> Claim {
-        let look = Phrase::from("look at the machine of ").subject().text(" and at its log");
-        let start = Phrase::from("start ").subject().text(" again, or take it out of the cluster");
-        if let Some(by) = &self.replaced_by {
-            let check =
-                Phrase::from("check that ").name(by).text(" has taken over from ").subject();
-            return Claim::new(Verb::BE, Phrase::from("replaced by ").name(by), check);
-        }
-        match (self.kind, self.notice) {
-            ("unresponsive", notice) if notice.is_lame_duck() => {
-                let wait =
-                    Phrase::from("wait until ").subject().text(" has left, then start it again");
-                Claim::new(Verb::BE, "leaving", wait).detail("lame duck mode")
-            }
-            ("unresponsive", _) if self.named_by.is_empty() => {
-                Claim::new(Verb::DO_NOT, "answer", look).detail("stopped, hung or cut off").in_part(
-                    "a request to it went unanswered, and no peer shows whether it still runs",
-                )
-            }
-            ("unresponsive", notice) => {
-                let hangs = matches!(notice, Notice::NotGiven);
-                Claim::new(Verb::DO_NOT, "answer", look)
-                    .detail(if hangs { "it hangs" } else { "hung, cut off or leaving" })
-                    .proven("requests to it timed out, and its peers still list it")
-            }
-            (_, notice) if notice.is_lame_duck() => {
-                Claim::new(Verb::BE, "gone", start).detail("it left in lame duck mode")
-            }
-            (_, Notice::Given(_)) => Claim::new(Verb::BE, "shut down", start),
-            _ => Claim::new(Verb::BE, "lost", look)
-                .detail("killed, crashed or cut off")
-                .concluded("it does not answer, and no peer lists it any more"),
-        }
-    }
-
-    fn details(&self) -> Value {
-        let mut details = json!({
-            "kind": self.kind,
-            "named_by": self.named_by,
-            "last_seen": self.member.last_seen.map(rfc3339),
-            "version": self.member.version,
-            "replaced_by": self.replaced_by,
-        });
-        if let Some(ended) = self.notice.ended() {
-            details["ended"] = ended.into();
-        }
-        if let Some(farewell) = self.notice.farewell() {
-            details["ended_at"] = rfc3339(farewell.at).into();
-        }
-        if self.notice.is_lame_duck() {
-            details["lame_duck"] = true.into();
-        }
-        details
-    }
-
-    fn summary(&self) -> String {
-        let name = &self.member.name;
-        let peers = self.named_by.join(", ");
-        let (list, do_not) =
-            if self.named_by.len() == 1 { ("lists", "does not") } else { ("list", "do not") };
-        if let Some(by) = &self.replaced_by {
-            return format!("{name} is gone and {by} took its place");
-        }
-        match (self.kind, self.notice) {
-            ("unresponsive", Notice::NotCounted) => format!(
-                "{name} is leaving (lame duck): {peers} still {list} it and {do_not} count it as \
-                 active"
-            ),
-            ("unresponsive", notice) if notice.is_lame_duck() => {
-                format!("{name} is leaving: it announced lame duck mode")
-            }
-            ("unresponsive", _) if self.named_by.is_empty() => {
-                format!("{name} does not answer, and no peer shows whether it still runs")
-            }
-            ("unresponsive", Notice::NotGiven) => format!(
-                "{name} hangs: it does not answer, {peers} still {list} it, and it did not \
-                 announce that it leaves"
-            ),
-            ("unresponsive", _) => {
-                format!(
-                    "{name} does not answer and {peers} still {list} it: hung, cut off or leaving"
-                )
-            }
-            (_, notice) if notice.is_lame_duck() => format!("{name} has left after lame duck mode"),
-            (_, Notice::Given(_)) => format!("{name} was shut down and has not come back"),
-            (_, Notice::NotGiven) => format!(
-                "{name} disappeared without notice: killed, crashed or cut off; no peer lists it"
-            ),
-            _ => format!("{name} does not answer and no peer lists it any more"),
-        }
-    }
 }
 
 /// What it said when it left, how the request to it went, and what its peers say of it.

@@ -179,10 +179,11 @@ impl Teller {
     fn show_metrics(&self, news: &News, follower: &Follower<'_>) {
         if let Some(metrics) = &self.metrics {
             let mut report = follower.report(&news.epoch);
-            // This report has no headline. It shows the present, so the last epoch decides.
+            // This headline has only its caveat. It shows the present, so the last epoch decides.
             for system in &mut report.systems {
-                system.headline.complete =
-                    news.epoch.complete && !news.blind.iter().any(BlindSpot::is_gap);
+                system.headline.complete = news.epoch.complete
+                    && system.headline.caveat.is_empty()
+                    && !news.blind.iter().any(BlindSpot::is_gap);
             }
             metrics.show(prometheus::render(&report));
         }

@@ -1,4 +1,7 @@
-//! Judges recordings: the checks, the engine that runs them, the report and its renderers.
+//! Judges recordings: the engine that runs the checks and makes the report.
+//!
+//! It re-exports `nats-hindsight-verdict`, `nats-hindsight-checks` and what it takes to open a
+//! recording, so a program needs only this crate.
 //!
 //! This crate reads no clock, environment or files, and depends on no hash order. The same recording gives
 //! the same report on every machine, with any number of threads.
@@ -9,8 +12,7 @@
 //! use std::ops::ControlFlow;
 //!
 //! use nats_hindsight_analyzer::engine::{Follower, Options, analyze};
-//! use nats_hindsight_model::intake::{Source, open};
-//! use nats_hindsight_snapshot::format::Limits;
+//! use nats_hindsight_analyzer::{Limits, Source, open};
 //!
 //! // A file, a folder or an archive; `Source::Held` takes bytes from anywhere else.
 //! let recording = Source::Path("../../fixtures/hung-server".into());
@@ -37,17 +39,15 @@
 //! many systems.
 
 pub mod aliases;
-pub mod check;
-pub mod checks;
 pub mod engine;
 pub mod inventory;
 pub mod listing;
 pub mod pace;
-pub mod plain;
 pub mod registry;
-pub mod report;
 pub mod schema;
-pub mod settings;
 pub mod survey;
-pub mod verdict;
-pub mod words;
+
+pub use nats_hindsight_checks as checks;
+pub use nats_hindsight_model::intake::{Source, open};
+pub use nats_hindsight_snapshot::format::Limits;
+pub use nats_hindsight_verdict::{check, plain, report, settings, verdict, words};

@@ -2,6 +2,8 @@
 
 use nats_hindsight_model::order::Order as _;
 use nats_hindsight_snapshot::hex;
+use nats_hindsight_verdict::suggest::nearest;
+pub use nats_hindsight_verdict::suggest::unknown;
 use sha2::{Digest, Sha256};
 
 use crate::aliases::{self, Alias};
@@ -52,36 +54,6 @@ pub fn find(wanted: &str) -> Result<&'static Check, Option<&'static str>> {
     }
     let names = all().into_iter().flat_map(|c| [(c.code, c.code), (c.code, c.slug)]);
     Err(nearest(wanted, names))
-}
-
-/// The one of several, each with a name of it, whose name is most similar, if any is similar enough.
-fn nearest(
-    wanted: &str,
-    names: impl Iterator<Item = (&'static str, &'static str)>,
-) -> Option<&'static str> {
-    let wanted = wanted.to_ascii_lowercase();
-    // Of several that are as similar, the first one counts.
-    let names: Vec<_> = names.collect();
-    let names = names.into_iter().rev();
-    names
-        .map(|(of, name)| (of, strsim::jaro_winkler(&name.to_ascii_lowercase(), &wanted)))
-        .max_by(|a, b| a.1.total_cmp(&b.1))
-        .filter(|(_, similarity)| *similarity > 0.75)
-        .map(|(of, _)| of)
-}
-
-/// The message for an unknown name. Suggests a similar one, or lists all.
-pub fn unknown(what: &str, name: &str, known: &[&str]) -> String {
-    let near = known
-        .iter()
-        .map(|known| (strsim::jaro_winkler(known, name), known))
-        .max_by(|a, b| a.0.total_cmp(&b.0))
-        .filter(|(near, _)| *near > 0.75);
-    match near {
-        Some((_, known)) => format!("`{name}` is not a {what}; did you mean `{known}`?"),
-        None if known.is_empty() => format!("`{name}` is not a {what}; there are none"),
-        None => format!("`{name}` is not a {what}; choose from {}", known.join(", ")),
-    }
 }
 
 /// Codes of the checks that keep a ledger.

@@ -17,7 +17,7 @@ use crate::Outcome;
 use crate::sources::{between, rust_files};
 
 /// Where the checks are.
-const CHECKS: &str = "crates/analyzer/src/checks";
+const CHECKS: &str = "crates/checks/src";
 
 /// The calls that report a verdict, and their replacements.
 const VERDICTS: &[(&str, Instead)] = &[

@@ -107,7 +107,7 @@ fn sources() -> tempfile::TempDir {
     copy
 }
 
-const CHECKS: &str = "crates/analyzer/src/checks";
+const CHECKS: &str = "crates/checks/src";
 
 fn copy_folder(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
@@ -136,8 +136,8 @@ fn a_new_family_is_made_only_when_asked_for() {
     let made = xtask(copy.path(), &[&check[..], &["--new-family"]].concat());
     assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
     let read = |name: &str| fs::read_to_string(copy.path().join(CHECKS).join(name)).unwrap();
-    assert!(read("mod.rs").contains("pub mod weather;"));
-    assert!(read("mod.rs").contains("weather::CHECKS"));
+    assert!(read("lib.rs").contains("pub mod weather;"));
+    assert!(read("lib.rs").contains("weather::CHECKS"));
     assert!(read("weather/mod.rs").contains("mod hint_901_storm_coming;"));
     assert!(read("weather/mod.rs").contains("&[&hint_901_storm_coming::CHECK];"));
     assert!(read("weather/hint_901_storm_coming.rs").contains("slug: \"storm-coming\""));

@@ -37,7 +37,7 @@ pub(super) fn create(checks: &Path, family: &str) -> Result<(), Box<dyn std::err
     let folder = checks.join(family);
     fs::create_dir_all(&folder)?;
     fs::write(folder.join("mod.rs"), include_str!("templates/family.rs.txt"))?;
-    let path = checks.join("mod.rs");
+    let path = checks.join("lib.rs");
     let text = fs::read_to_string(&path)?;
     let text = with_module(&text, &format!("pub mod {family};"))
         .and_then(|text| with_entry(&text, "FAMILIES", &format!("{family}::CHECKS")))

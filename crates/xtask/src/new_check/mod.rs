@@ -16,7 +16,7 @@ use crate::Outcome;
 use names::{Known, Name};
 
 /// Where the families of checks are.
-const CHECKS: &str = "crates/analyzer/src/checks";
+const CHECKS: &str = "crates/checks/src";
 /// Where the cases are, in a folder per check.
 const CASES: &str = "tests/cases";
 
@@ -29,7 +29,7 @@ const CASES: &str = "tests/cases";
 
 docs/writing-a-check.md goes on from here.")]
 pub(crate) struct NewCheck {
-    /// The family, a folder of crates/analyzer/src/checks
+    /// The family, a folder of crates/checks/src
     family: String,
     /// The slug: lower case words with hyphens, what is wrong rather than what is looked at
     slug: String,
@@ -80,7 +80,7 @@ impl NewCheck {
         }
         writeln!(output, "  {CHECKS}/{}/mod.rs names it", self.family)?;
         if is_new {
-            writeln!(output, "  {CHECKS}/mod.rs names the family {}", self.family)?;
+            writeln!(output, "  {CHECKS}/lib.rs names the family {}", self.family)?;
         }
         writeln!(output, "Now the cases fail and say what to write where:")?;
         writeln!(output, "  cargo test -p nats-hindsight-tests --test cases")?;
@@ -122,7 +122,7 @@ fn write(path: &Path, text: &str) -> io::Result<()> {
 fn format_family(checks: &Path) -> Result<(), Box<dyn std::error::Error>> {
     let status = Command::new("rustfmt")
         .current_dir(checks)
-        .args(["--edition", "2024", "mod.rs"])
+        .args(["--edition", "2024", "lib.rs"])
         .status()
         .map_err(|error| format!("cannot start rustfmt: {error}"))?;
     if status.success() { Ok(()) } else { Err("rustfmt failed".into()) }

@@ -64,7 +64,9 @@ fn try_command(command: &str) -> Result<(), String> {
 #[test]
 fn the_nats_tool_accepts_every_recommended_command() {
     let mut commands = BTreeSet::new();
-    recommended(&workspace_root().join("crates/analyzer/src"), &mut commands);
+    for sources in ["crates/verdict/src", "crates/checks/src", "crates/analyzer/src"] {
+        recommended(&workspace_root().join(sources), &mut commands);
+    }
     assert!(commands.contains("stream edit STREAM --replicas 3"), "{commands:#?}");
     assert!(commands.len() >= 15, "{commands:#?}");
     let refused: Vec<String> = commands.iter().filter_map(|one| try_command(one).err()).collect();

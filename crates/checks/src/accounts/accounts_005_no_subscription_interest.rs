@@ -1,0 +1,252 @@
+//! `ACCOUNTS_005`: nobody uses what an account imports.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use nats_hindsight_model::View;
+use nats_hindsight_model::epoch::ToldReply;
+use nats_hindsight_model::order::IntoMap as _;
+use nats_hindsight_model::rows::tables::account::import;
+use nats_hindsight_model::rows::tables::connection::open;
+use nats_hindsight_model::rows::tables::{
+    Account, AccountDetail, Connection, ConnectionPage, Import, JetStream, Stream, stream,
+};
+use nats_hindsight_model::rows::{Declared, Missing, Row};
+use nats_hindsight_snapshot::Endpoint;
+use serde_json::{Value, json};
+use smol_str::SmolStr;
+
+use super::sharing::{Shared, overlaps};
+use crate::check::{Check, Follow, Scan};
+use crate::conn::open_connections;
+use crate::kit::{account_details, account_names};
+use crate::report::{Severity, Subject};
+use crate::subjects;
+use crate::verdict::{Citation, Claim, Fact, FindingDraft, Judging, Phrase, Reason, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "ACCOUNTS_005",
+    slug: "no-subscription-interest",
+    title: "nobody uses what an account imports",
+    severity: Severity::Info,
+    category: "Consistency",
+    subject: "account",
+    required: &[&[Endpoint::ACCOUNTZ_DETAIL], &[Endpoint::CONNZ]],
+    enriching: &[
+        Endpoint::VARZ,
+        Endpoint::STATSZ,
+        Endpoint::ROUTEZ,
+        Endpoint::ACCOUNTZ,
+        Endpoint::CONNZ_CLOSED,
+        Endpoint::LEAFZ,
+        Endpoint::JSZ,
+    ],
+    thresholds: &[],
+    scan: Scan::follow::<NoSubscriptionInterest>(),
+    page: include_str!("accounts_005_no_subscription_interest.md"),
+};
+
+struct NoSubscriptionInterest;
+
+/// The imports of an account that nobody uses. There is nothing to judge without imports.
+type Idle = Option<Vec<(Shared, Fact)>>;
+
+/// Why somebody may use an import and not be seen.
+type Hidden = Option<(Reason, Vec<Subject>)>;
+
+/// The imports of all accounts.
+struct Facts {
+    names: BTreeMap<SmolStr, SmolStr>,
+    accounts: BTreeMap<SmolStr, Result<Idle, Reason>>,
+    hidden: Hidden,
+}
+
+/// What is told of each account.
+type Details<'a> = BTreeMap<SmolStr, Result<ToldReply<'a, AccountDetail>, Reason>>;
+
+/// The subjects that somebody takes, by account.
+type Taken = BTreeMap<SmolStr, BTreeSet<SmolStr>>;
+
+impl Follow for NoSubscriptionInterest {
+    type Facts = Facts;
+    type State = ();
+    const COLUMNS: &'static [&'static Declared] = &[
+        import::SUBJECT.declared(),
+        import::ACCOUNT.declared(),
+        import::KIND.declared(),
+        import::LOCAL_SUBJECT.declared(),
+        import::INVALID.declared(),
+        open::ID.declared(),
+        open::KIND.declared(),
+        open::NAME.declared(),
+        open::ACCOUNT.declared(),
+        open::SUBSCRIPTIONS.declared(),
+        open::SUBJECTS.declared(),
+        stream::SUBJECTS.declared(),
+    ];
+
+    fn observe(view: &View<'_>) -> Facts {
+        let mut hidden = hidden(view);
+        let system = view.accountz().iter().filter_map(|list| list.system_account.as_ref());
+        let system: BTreeSet<&SmolStr> = system.collect();
+        let details = account_details(view);
+        let takers = takers(&details, &system);
+        let taken = taken(view, &takers).unwrap_or_else(|reason| {
+            hidden.get_or_insert((reason, Vec::new()));
+            Taken::new()
+        });
+        let accounts = details.into_iter().map(|(id, told)| {
+            let idle = told.and_then(|told| {
+                let server = view.census().servers.get(told.server).map(|s| s.name.clone());
+                let server = server.as_deref().unwrap_or(told.server);
+                let reply = Citation::data(Endpoint::ACCOUNTZ_DETAIL, server, told.bare);
+                let idle = idle(&id, &told.row, &taken, (&system, &reply));
+                idle.map_err(|_| Reason::FieldUnseen)
+            });
+            (id, idle)
+        });
+        Facts { names: account_names(view), accounts: accounts.into_map(), hidden }
+    }
+
+    fn judge((): &mut (), facts: &Facts, out: &mut Judging<'_>) {
+        facts.names.iter().for_each(|(id, name)| out.name_account(id, name));
+        for (id, idle) in &facts.accounts {
+            let subject = subjects::account(id);
+            match (idle, &facts.hidden) {
+                (Err(reason), _) => out.unknown(subject, *reason, Vec::new()),
+                (Ok(None), _) => out.not_applicable(subject),
+                // What is in use is seen, whatever else is hidden.
+                (Ok(Some(idle)), _) if idle.is_empty() => out.ok(subject, []),
+                (Ok(Some(_)), Some((reason, by))) => out.unknown(subject, *reason, by.clone()),
+                (Ok(Some(idle)), None) => out.finding(subject, draft(idle)),
+            }
+        }
+    }
+}
+
+/// Why not all who could take something are seen.
+fn hidden(view: &View<'_>) -> Hidden {
+    let listed = open_connections(view, |_| Ok(()));
+    let mut all: BTreeMap<Reason, Vec<Subject>> = BTreeMap::new();
+    for server in listed {
+        if let Err(reason) = server.told {
+            all.entry(reason).or_default().push(server.subject);
+        }
+    }
+    let told: BTreeSet<&str> = view.rows::<JetStream>().map(|(id, ..)| id).collect();
+    let census = view.census();
+    // A stream takes messages without any connection.
+    for (id, server) in census.servers.iter().filter(|(id, _)| !told.contains(id.as_str())) {
+        let reason = subjects::unheard(view, &Endpoint::JSZ);
+        all.entry(reason).or_default().push(subjects::seat_of(id, server));
+    }
+    all.into_iter().next()
+}
+
+/// The accounts in which somebody has to take what is imported. Only their connections and streams count.
+fn takers(details: &Details<'_>, system: &BTreeSet<&SmolStr>) -> BTreeSet<SmolStr> {
+    let told = details.iter().filter_map(|(id, told)| Some((id, told.as_ref().ok()?)));
+    let imports = told.flat_map(|(id, told)| told.row.below::<Import>().map(move |row| (id, row)));
+    let shared = imports.filter_map(|(id, row)| Some((id, Shared::active(&row).ok()?)));
+    let shared = shared.filter(|(_, shared)| !system.contains(&shared.account));
+    shared.map(|(id, shared)| taker(id, &shared).clone()).collect()
+}
+
+/// Messages of a stream come to the account that imports it, and requests to a service go to the other one.
+fn taker<'a>(importer: &'a SmolStr, shared: &'a Shared) -> &'a SmolStr {
+    if shared.kind == "stream" { importer } else { &shared.account }
+}
+
+/// The subjects that connections and streams of some accounts take.
+fn taken(view: &View<'_>, takers: &BTreeSet<SmolStr>) -> Result<Taken, Reason> {
+    let mut all = Taken::new();
+    if takers.is_empty() {
+        return Ok(all);
+    }
+    add_connections(view, takers, &mut all)?;
+    for account in view.rows::<JetStream>().flat_map(|(_, _, row)| row.below::<Account>()) {
+        let id = account.get(stream::account::ID).map_err(|_| Reason::FieldUnseen)?;
+        if !takers.contains(&id) {
+            continue;
+        }
+        let subjects = account.below::<Stream>().filter_map(|row| row.get(stream::SUBJECTS).ok());
+        all.entry(id).or_default().extend(subjects.flat_map(|names| names.to_vec()));
+    }
+    Ok(all)
+}
+
+fn add_connections(
+    view: &View<'_>,
+    takers: &BTreeSet<SmolStr>,
+    all: &mut Taken,
+) -> Result<(), Reason> {
+    let rows = || {
+        let pages = view.replies::<ConnectionPage>();
+        pages.flat_map(|page| page.row.below::<Connection>().map(move |row| (page.server, row)))
+    };
+    // Servers that are asked for accounts leave out only `$G`, which imports nothing (`Connz` in monitor.go).
+    let names_accounts = rows().any(|(_, row)| row.text(open::ACCOUNT).is_some());
+    let unseen = |_: Missing| Reason::FieldUnseen;
+    for (server, row) in rows() {
+        if row.get(open::SUBSCRIPTIONS).map_err(unseen)? == 0 {
+            continue;
+        }
+        match view.account_of(server, &row) {
+            Some(account) if takers.contains(&account) => {
+                let subjects = row.get(open::SUBJECTS).map_err(unseen)?;
+                if subjects.is_empty() {
+                    return Err(Reason::NotAsked);
+                }
+                all.entry(account).or_default().extend(subjects.iter().cloned());
+            }
+            None if !names_accounts => return Err(Reason::NotAsked),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// The imports of an account that nobody uses.
+fn idle(
+    id: &SmolStr,
+    row: &Row<'_, AccountDetail>,
+    taken: &Taken,
+    (system, reply): (&BTreeSet<&SmolStr>, &Citation<'_>),
+) -> Result<Idle, Missing> {
+    let (mut idle, mut has_imports) = (Vec::new(), false);
+    for import in row.below::<Import>() {
+        let shared = Shared::active(&import)?;
+        // Every account has imports from the system account.
+        if system.contains(&shared.account) || import.get(import::INVALID)? {
+            continue;
+        }
+        has_imports = true;
+        let subject = if shared.kind == "stream" {
+            import.get(import::LOCAL_SUBJECT)?
+        } else {
+            shared.subject.clone()
+        };
+        let mut subjects = taken.get(taker(id, &shared)).into_iter().flatten();
+        if !subjects.any(|other| overlaps(other, &subject)) {
+            let path = import.path_of(import::SUBJECT.declared());
+            idle.push((shared.clone(), reply.fact("import", shared.subject.as_str(), path)));
+        }
+    }
+    Ok(has_imports.then_some(idle))
+}
+
+fn draft(idle: &[(Shared, Fact)]) -> FindingDraft {
+    let subjects: Vec<&str> = idle.iter().map(|(shared, _)| &*shared.subject).collect();
+    let step = Phrase::from("ask the owner of ").subject().text(" whether they are still needed");
+    let row = |(shared, _): &(Shared, Fact)| json!({ "type": shared.kind, "subject": shared.subject, "account": shared.account });
+    FindingDraft {
+        severity: Severity::Info,
+        claim: Claim::new(Verb::HAVE, "imports that nobody uses", step)
+            .detail(Phrase::default().names(&subjects)),
+        summary: "nobody listens to an imported stream, or nobody answers an imported service"
+            .to_owned(),
+        key_fields: BTreeMap::new(),
+        details: json!({ "imports": idle.iter().map(row).collect::<Vec<Value>>() }),
+        evidence: idle.iter().map(|(_, fact)| fact.clone()).collect(),
+        members: BTreeSet::new(),
+    }
+}

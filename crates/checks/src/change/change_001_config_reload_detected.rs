@@ -1,0 +1,104 @@
+//! `CHANGE_001`: servers loaded another configuration while they ran.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Server, server};
+use serde_json::{Value, json};
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::{Bad, ClusterCheck, Hidden, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
+use crate::report::Severity;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "CHANGE_001",
+    slug: "config-reload-detected",
+    title: "servers loaded another configuration while they ran",
+    severity: Severity::Info,
+    category: "Change",
+    scan: scan_clusters::<ConfigReloadDetected>(),
+    page: include_str!("change_001_config_reload_detected.md"),
+    ..ON_CLUSTERS
+};
+
+struct ConfigReloadDetected;
+
+/// A configuration that a process loaded.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Loaded {
+    start: Timestamp,
+    at: Timestamp,
+    digest: Option<SmolStr>,
+}
+
+impl ClusterCheck for ConfigReloadDetected {
+    /// By the name of the server.
+    type Past = BTreeMap<SmolStr, Loaded>;
+    const COLUMNS: &'static [&'static Declared] = &[
+        server::START.declared(),
+        server::CONFIG_LOADED.declared(),
+        server::CONFIG_DIGEST.declared(),
+    ];
+    const SINCE_BEFORE: bool = true;
+
+    fn judge(servers: &[Seen<'_, Server>], past: &mut Self::Past, _: &Judging<'_>) -> Judged {
+        if past.is_empty() {
+            for server in servers {
+                past.insert(server.name().clone(), Loaded::of(server)?);
+            }
+            return Err(Reason::FirstEpoch.into());
+        }
+        let mut reloaded: Vec<(&Seen<'_, Server>, Loaded)> = Vec::new();
+        for server in servers {
+            let now = Loaded::of(server)?;
+            let before = past.insert(server.name().clone(), now.clone());
+            if before.is_some_and(|before| now.replaces(&before)) {
+                reloaded.push((server, now));
+            }
+        }
+        if reloaded.is_empty() { Ok(Outcome::Ok) } else { bad(&reloaded).into() }
+    }
+}
+
+fn bad(reloaded: &[(&Seen<'_, Server>, Loaded)]) -> Bad {
+    let names: Vec<&SmolStr> = reloaded.iter().map(|(server, _)| server.name()).collect();
+    let step =
+        Phrase::from("compare the configuration of ").names(&names).text(" with its last version");
+    let claim = Claim::new(Verb::HAVE, "a changed configuration", step)
+        .detail(Phrase::from("on ").names(&names));
+    let content = |loaded: &Loaded| if loaded.digest.is_some() { "changed" } else { "not known" };
+    let rows = reloaded.iter().map(|(server, now)| {
+        json!({ "server": server.name(), "time": now.at.to_string(), "content": content(now) })
+    });
+    let known = reloaded.iter().all(|(_, now)| now.digest.is_some());
+    let words = if known { "" } else { "; whether its content changed is not known of all" };
+    let summary = match names[..] {
+        [one] => format!("{one} loaded its configuration again{words}"),
+        _ => format!("{} servers loaded their configuration again{words}", names.len()),
+    };
+    let columns = [server::CONFIG_LOADED.declared(), server::CONFIG_DIGEST.declared()];
+    let facts = reloaded.iter().flat_map(|(server, _)| server.told_facts(&columns));
+    Bad::new(Severity::Info, claim, summary)
+        .detail("servers", rows.collect::<Vec<Value>>())
+        .facts(facts)
+}
+
+impl Loaded {
+    fn of(server: &Seen<'_, Server>) -> Result<Self, Hidden> {
+        Ok(Self {
+            start: server.get(server::START)?,
+            at: server.get(server::CONFIG_LOADED)?,
+            digest: server.row()?.get(server::CONFIG_DIGEST).ok(),
+        })
+    }
+
+    /// Whether the same process loaded another one before. A reload that only renews certificates leaves
+    /// the digest as it was.
+    fn replaces(&self, before: &Self) -> bool {
+        let reloaded = before.start == self.start && before.at != self.at;
+        reloaded && (self.digest.is_none() || before.digest != self.digest)
+    }
+}

@@ -1,0 +1,63 @@
+//! `CHANGE_002`: the JetStream of a cluster has another domain.
+
+use std::collections::BTreeMap;
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Server, server};
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::{Bad, ClusterCheck, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
+use crate::report::Severity;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "CHANGE_002",
+    slug: "jetstream-domain-changed",
+    title: "the JetStream of a cluster has another domain",
+    severity: Severity::Warning,
+    category: "Change",
+    scan: scan_clusters::<JetstreamDomainChanged>(),
+    page: include_str!("change_002_jetstream_domain_changed.md"),
+    ..ON_CLUSTERS
+};
+
+struct JetstreamDomainChanged;
+
+impl ClusterCheck for JetstreamDomainChanged {
+    /// The domain that most servers had; empty for none.
+    type Past = Option<SmolStr>;
+    const COLUMNS: &'static [&'static Declared] =
+        &[server::JETSTREAM.declared(), server::JS_DOMAIN.declared()];
+
+    fn judge(servers: &[Seen<'_, Server>], past: &mut Self::Past, _: &Judging<'_>) -> Judged {
+        let mut domains: BTreeMap<SmolStr, usize> = BTreeMap::new();
+        let with_jetstream: Vec<&Seen<'_, Server>> =
+            servers.iter().filter(|server| server.get(server::JETSTREAM).is_ok()).collect();
+        for server in &with_jetstream {
+            *domains.entry(server.get(server::JS_DOMAIN)?).or_default() += 1;
+        }
+        if with_jetstream.is_empty() {
+            return Ok(Outcome::NotApplicable);
+        }
+        let most = domains.into_iter().find(|(_, servers)| servers * 2 > with_jetstream.len());
+        // Without a majority the change is under way.
+        let Some((now, _)) = most else { return Ok(Outcome::Ok) };
+        let Some(before) = past.replace(now.clone()) else { return Err(Reason::FirstEpoch.into()) };
+        if before == now {
+            return Ok(Outcome::Ok);
+        }
+        let word =
+            |domain: &SmolStr| if domain.is_empty() { "none".into() } else { domain.clone() };
+        let step = Phrase::from("look for clients, mirrors and sources that name the domain ")
+            .name(&word(&before));
+        let claim = Claim::new(Verb::HAVE, "another JetStream domain", step)
+            .detail(Phrase::default().name(&word(&now)).text(" instead of ").name(&word(&before)));
+        let facts = with_jetstream.iter().flat_map(|one| one.told_facts(Self::COLUMNS));
+        Bad::new(Severity::Warning, claim, "who names the old domain finds no stream any more")
+            .detail("before", before.as_str())
+            .detail("now", now.as_str())
+            .facts(facts)
+            .into()
+    }
+}

@@ -1,0 +1,180 @@
+//! `CHANGE_004`: the configuration of a stream was changed.
+
+use nats_hindsight_model::rows::tables::{Stream, stream};
+use nats_hindsight_model::rows::{Cell, Declared, Role, Row};
+use serde_json::{Map, Value, json};
+
+use crate::check::Check;
+use crate::kit::{Bad, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::report::Severity;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "CHANGE_004",
+    slug: "stream-configuration-changed",
+    title: "the configuration of a stream was changed",
+    severity: Severity::Info,
+    category: "Change",
+    scan: scan::<StreamConfigurationChanged>(),
+    page: include_str!("change_004_stream_configuration_changed.md"),
+    ..ON_STREAMS
+};
+
+struct StreamConfigurationChanged;
+
+impl RowCheck for StreamConfigurationChanged {
+    type Table = Stream;
+    type Past = Option<Config>;
+    const COLUMNS: &'static [&'static Declared] = &[
+        stream::CREATED.declared(),
+        stream::RAFT_GROUP.declared(),
+        stream::SUBJECTS.declared(),
+        stream::RETENTION.declared(),
+        stream::STORAGE.declared(),
+        stream::DISCARD.declared(),
+        stream::REPLICAS.declared(),
+        stream::MAX_CONSUMERS.declared(),
+        stream::MAX_MSGS.declared(),
+        stream::MAX_BYTES.declared(),
+        stream::MAX_AGE.declared(),
+        stream::MAX_MSGS_PER_SUBJECT.declared(),
+        stream::MAX_MSG_SIZE.declared(),
+        stream::DUPLICATE_WINDOW.declared(),
+        stream::MIRROR.declared(),
+        stream::MIRROR_FILTER.declared(),
+        stream::MIRROR_API.declared(),
+        stream::SOURCES.declared(),
+        stream::PLACEMENT.declared(),
+        stream::TAGS.declared(),
+        stream::COMPRESSION.declared(),
+        stream::SEALED.declared(),
+        stream::NO_ACK.declared(),
+        stream::ALLOW_DIRECT.declared(),
+        stream::MIRROR_DIRECT.declared(),
+        stream::DENY_DELETE.declared(),
+        stream::DENY_PURGE.declared(),
+        stream::ALLOW_ROLLUP.declared(),
+        stream::ALLOW_MSG_TTL.declared(),
+        stream::DESCRIPTION.declared(),
+        stream::REPUBLISH.declared(),
+        stream::TRANSFORM.declared(),
+        stream::CONSUMER_INACTIVE.declared(),
+        stream::CONSUMER_ACK_PENDING.declared(),
+        stream::MARKER_TTL.declared(),
+        stream::DISCARD_PER_SUBJECT.declared(),
+        stream::ALLOW_COUNTER.declared(),
+        stream::ALLOW_ATOMIC.declared(),
+        stream::ALLOW_BATCHED.declared(),
+        stream::PERSIST_MODE.declared(),
+        stream::ALLOW_SCHEDULES.declared(),
+        stream::METADATA.declared(),
+    ];
+
+    fn judge(seen: &Seen<'_, Stream>, past: &mut Option<Config>, _: &Judging<'_>) -> Judged {
+        if seen.subject().short_name().starts_with("$MQTT_") {
+            return Ok(Outcome::NotApplicable);
+        }
+        // All replicas have the same configuration, so any of them can tell it.
+        let row = seen.any_row()?;
+        let now = Config { identity: Identity::of(&row)?, values: values(&row) };
+        let (before, now) = (past.take(), past.insert(now));
+        let before = before.ok_or(Reason::FirstEpoch)?;
+        let changed: Vec<Change<'_>> = before.changes(now).collect();
+        let recreated = !before.identity.is_same(&now.identity);
+        if changed.is_empty() && !recreated {
+            return Ok(Outcome::Ok);
+        }
+        let names: Vec<String> =
+            changed.iter().map(|(column, _, _)| column.name.to_lowercase()).collect();
+        let loses = recreated || changed.iter().any(takes_away);
+        let severity = if loses { Severity::Warning } else { Severity::Info };
+        let (verb, what, detail) = if recreated {
+            (Verb::BE, "a new stream of the same name", "the messages before are gone".to_owned())
+        } else {
+            (Verb::HAVE, "a changed configuration", names.join(", "))
+        };
+        let step = Phrase::from("ask who changed ").subject().text(", and whether it was meant");
+        let values = |(column, old, new): &Change<'_>| {
+            (column.name.to_lowercase(), json!([old.to_json(), new.to_json()]))
+        };
+        let created = Identity::COLUMNS.into_iter().filter(|_| recreated);
+        let columns = changed.iter().map(|(column, _, _)| *column).chain(created);
+        let details: Map<String, Value> = changed.iter().map(values).collect();
+        let summary =
+            if recreated { "deleted and created again".to_owned() } else { names.join(", ") };
+        Bad::new(severity, Claim::new(verb, what, step).detail(detail), summary)
+            .kind(if recreated { "recreated" } else { "changed" })
+            .columns(columns.collect())
+            .detail("changed", details)
+            .into()
+    }
+}
+
+/// The configuration of a stream, in the order of the columns.
+#[derive(Debug, PartialEq)]
+struct Config {
+    identity: Identity,
+    values: Vec<Cell>,
+}
+
+/// A column with its values before and now.
+type Change<'a> = (&'static Declared, &'a Cell, &'a Cell);
+
+fn settings() -> impl Iterator<Item = &'static Declared> {
+    let columns = StreamConfigurationChanged::COLUMNS.iter().copied();
+    columns.filter(|column| column.role == Role::Setting)
+}
+
+fn values(row: &Row<'_, Stream>) -> Vec<Cell> {
+    let mut values = Vec::with_capacity(StreamConfigurationChanged::COLUMNS.len());
+    values.extend(settings().map(|column| without_own_labels(row.cell(column))));
+    values
+}
+
+/// From 2.11 on, servers add labels of their own to the metadata.
+fn without_own_labels(cell: &Cell) -> Cell {
+    let Cell::Labels(labels) = cell else { return cell.clone() };
+    let others = labels.iter().filter(|(name, _)| !name.starts_with("_nats."));
+    Cell::Labels(others.map(|(name, text)| (name.clone(), text.clone())).collect())
+}
+
+impl Config {
+    fn changes<'a>(&'a self, now: &'a Self) -> impl Iterator<Item = Change<'a>> {
+        let pairs = settings().zip(self.values.iter().zip(&now.values));
+        let pairs = pairs.map(|(column, (old, new))| (column, old, new));
+        pairs.filter(|(_, old, new)| old != new && !(old.is_empty() && new.is_empty()))
+    }
+}
+
+/// Whether messages or replicas are lost by the change. No limit is more than any limit.
+fn takes_away((column, old, new): &Change<'_>) -> bool {
+    let limits = [
+        stream::REPLICAS.declared(),
+        stream::MAX_MSGS.declared(),
+        stream::MAX_BYTES.declared(),
+        stream::MAX_AGE.declared(),
+        stream::MAX_MSGS_PER_SUBJECT.declared(),
+    ];
+    let most = |cell: &Cell| match cell {
+        Cell::Unsigned(number) if *number > 0 => *number,
+        _ => u64::MAX,
+    };
+    limits.iter().any(|limit| std::ptr::eq(*limit, *column)) && most(new) < most(old)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use nats_hindsight_model::rows::Role;
+    use nats_hindsight_model::rows::tables::stream;
+
+    use super::settings;
+
+    #[test]
+    fn every_setting_of_a_stream_is_compared() {
+        let all = stream::ALL.iter().filter(|column| column.role == Role::Setting);
+        let all: BTreeSet<&str> = all.map(|column| column.name).collect();
+        assert_eq!(settings().map(|column| column.name).collect::<BTreeSet<_>>(), all);
+    }
+}

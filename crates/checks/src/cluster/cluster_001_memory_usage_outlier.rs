@@ -1,0 +1,112 @@
+//! `CLUSTER_001`: a server uses much more memory than its neighbours.
+
+use nats_hindsight_model::order::Order as _;
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Server, server};
+use serde_json::{Value, json};
+
+use crate::check::Check;
+use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, neighbours, scan};
+use crate::report::{Severity, Subject};
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Judging, Phrase, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "CLUSTER_001",
+    slug: "memory-usage-outlier",
+    title: "a server uses much more memory than its neighbours",
+    severity: Severity::Info,
+    category: "Saturation",
+    thresholds: &[&FACTOR, &FLOOR, &WARM],
+    scan: scan::<MemoryUsageOutlier>(),
+    page: include_str!("cluster_001_memory_usage_outlier.md"),
+    ..ON_SERVERS
+};
+
+static FACTOR: Threshold = Threshold::count("factor", 2, "times the median of the other servers");
+
+static FLOOR: Threshold =
+    Threshold::bytes("floor", 512 * MIB, "less than this above that median is no finding");
+
+static WARM: Threshold =
+    Threshold::seconds("warm", 600, "younger servers are left out, because memory grows with time");
+
+struct MemoryUsageOutlier;
+
+/// Bytes of a mebibyte.
+const MIB: u64 = 1 << 20;
+
+impl RowCheck for MemoryUsageOutlier {
+    type Table = Server;
+    type Past = ();
+    const COLUMNS: &'static [&'static Declared] = &[
+        server::MEMORY.declared(),
+        server::JS_MEMORY.declared(),
+        server::CONNECTIONS.declared(),
+        server::SUBSCRIPTIONS.declared(),
+    ];
+
+    fn judge(server: &Seen<'_, Server>, (): &mut (), at: &Judging<'_>) -> Judged {
+        let own = server.get(server::MEMORY)?;
+        let warm = at.settings.millis(&WARM);
+        let is_warm = |one: &Seen<'_, Server>| one.context().age_ms.is_some_and(|age| age >= warm);
+        let mut others = Vec::new();
+        for other in neighbours(server) {
+            let memory =
+                other.get(server::MEMORY).map_err(|hidden| hidden.behind(other.subject()))?;
+            others.extend(is_warm(&other).then_some(memory));
+        }
+        if others.len() < 2 || !is_warm(server) {
+            return Ok(Outcome::NotApplicable);
+        }
+        let median = median(&mut others);
+        let factor = median.saturating_mul(at.settings.count(&FACTOR));
+        if own < factor.max(median.saturating_add(at.settings.count(&FLOOR))) {
+            return Ok(Outcome::Ok);
+        }
+        let step = Phrase::from("compare the connections and streams of ")
+            .subject()
+            .text(" with those of its neighbours");
+        let itself = || Subject::clone(server.subject());
+        let claim = Claim::new(Verb::HAVE, "more memory in use than its neighbours", step)
+            .detail(format!("{} MiB beside {} MiB", own / MIB, median / MIB))
+            .explained_by("SERVER_005", itself())
+            .explained_by("HINT_007", itself());
+        let summary = format!("{} MiB, the others have {} MiB", own / MIB, median / MIB);
+        let others: Vec<Value> = neighbours(server).filter_map(|other| load(&other)).collect();
+        Bad::new(Severity::Info, claim, summary)
+            .detail("median", median)
+            .detail("neighbours", others)
+            .into()
+    }
+}
+
+fn median(numbers: &mut [u64]) -> u64 {
+    numbers.order();
+    let (low, high) = (numbers[(numbers.len() - 1) / 2], numbers[numbers.len() / 2]);
+    low + (high - low) / 2
+}
+
+/// What usually explains the memory of a server.
+fn load(server: &Seen<'_, Server>) -> Option<Value> {
+    let row = server.row().ok()?;
+    Some(json!({
+        "server": server.name(),
+        "memory": row.get(server::MEMORY).ok(),
+        "js_memory": row.get(server::JS_MEMORY).ok(),
+        "connections": row.get(server::CONNECTIONS).ok(),
+        "subscriptions": row.get(server::SUBSCRIPTIONS).ok(),
+    }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::median;
+
+    #[test]
+    fn the_median_of_an_even_number_is_between_the_middle_ones() {
+        assert_eq!(median(&mut [7]), 7);
+        assert_eq!(median(&mut [9, 1]), 5);
+        assert_eq!(median(&mut [9, 1, 2]), 2);
+    }
+}

@@ -1,0 +1,161 @@
+//! `CLUSTER_005`: two servers of a cluster have no route to each other.
+
+mod pools;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use nats_hindsight_model::View;
+use nats_hindsight_model::census::{Census, SERVER_ENDPOINTS};
+use nats_hindsight_model::clusters::{Cluster, ClusterTracker, TrackedCensus};
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::link::route;
+use nats_hindsight_model::rows::tables::server;
+use nats_hindsight_snapshot::Endpoint;
+use serde_json::json;
+use smol_str::SmolStr;
+
+use self::pools::{Pair, Pool};
+use crate::check::{Check, Follow, Scan};
+use crate::kit::YOUNG;
+use crate::report::Severity;
+use crate::subjects::{cluster, clusters, hidden_members, no_server_answered};
+use crate::verdict::{Citation, Claim, Fact, FindingDraft, Judging, Phrase, Reason, Verb, entry};
+
+pub(super) static CHECK: Check = Check {
+    code: "CLUSTER_005",
+    slug: "route-count-low",
+    title: "two servers of a cluster have no route to each other",
+    severity: Severity::Warning,
+    category: "Health",
+    subject: "cluster",
+    required: &[&[Endpoint::ROUTEZ, Endpoint::VARZ]],
+    enriching: SERVER_ENDPOINTS,
+    thresholds: &[&YOUNG],
+    scan: Scan::follow::<RouteCountLow>(),
+    page: include_str!("cluster_005_route_count_low.md"),
+};
+
+struct RouteCountLow;
+
+impl Follow for RouteCountLow {
+    type Facts = (Arc<TrackedCensus>, BTreeMap<Pair, Pool>);
+    /// The clusters so far, and the pairs with incomplete pools in the epoch before.
+    type State = (ClusterTracker, BTreeMap<Pair, Pool>);
+    const COLUMNS: &'static [&'static Declared] =
+        &[server::POOL_SIZE.declared(), route::REMOTE_ID.declared(), route::ACCOUNT.declared()];
+
+    fn observe(view: &View<'_>) -> Self::Facts {
+        (view.census(), pools::incomplete(view))
+    }
+
+    fn judge((tracker, before): &mut Self::State, facts: &Self::Facts, out: &mut Judging<'_>) {
+        let (census, short) = facts;
+        // Routes form one after the other, so a single epoch proves nothing.
+        let lasting = short.iter().filter(|(pair, _)| before.contains_key(*pair));
+        let lasting: Vec<(&Pair, &Pool)> = lasting.collect();
+        for one in &clusters(tracker, census, out).all {
+            if one.answered.is_empty() {
+                no_server_answered(one, out, |_, _| ());
+            } else {
+                judge(one, census, &lasting, out);
+            }
+        }
+        before.clone_from(short);
+    }
+}
+
+fn judge(one: &Cluster, census: &Census, short: &[(&Pair, &Pool)], out: &mut Judging<'_>) {
+    let subject = cluster(one);
+    if !census.has_member(&one.answered) {
+        return out.not_applicable(subject);
+    }
+    let missing = missing(one, census);
+    if !missing.is_empty() {
+        return out.finding(subject, draft(&missing, census, out));
+    }
+    let short = short.iter().filter(|(pair, _)| pair.iter().all(|id| one.answered.contains(id)));
+    let named =
+        |(pair, pool): &(&Pair, &Pool)| (pair.each_ref().map(|id| name(id, census)), **pool);
+    let short: Vec<(Pair, Pool)> = short.map(named).collect();
+    if !short.is_empty() {
+        return out.finding(subject, pools::draft(&short));
+    }
+    if let Some((reason, hides)) = hidden_members(one) {
+        return out.unknown(subject, reason, hides);
+    }
+    // A server that tells no peers, but as many as there are, misses none.
+    let others = one.answered.len() as u64 - 1;
+    let all_told = one.answered.iter().all(|id| {
+        let remotes = || census.servers.get(id).and_then(|server| server.remotes);
+        census.routes.contains_key(id) || remotes() == Some(others)
+    });
+    if all_told {
+        out.ok(subject, []);
+    } else {
+        out.unknown(subject, Reason::ServerSilent, Vec::new());
+    }
+}
+
+/// Ids of members that both answered and do not list each other. If only one lists the other, its
+/// reply is older.
+fn missing<'a>(one: &'a Cluster, census: &Census) -> Vec<[&'a SmolStr; 2]> {
+    let peers = |id: &SmolStr| -> BTreeSet<&SmolStr> {
+        census.routes.get(id).into_iter().flatten().map(|peer| &peer.id).collect()
+    };
+    let told: Vec<(&SmolStr, BTreeSet<&SmolStr>)> = one
+        .answered
+        .iter()
+        .filter(|id| census.routes.contains_key(*id))
+        .map(|id| (id, peers(id)))
+        .collect();
+    let pairs = told
+        .iter()
+        .enumerate()
+        .flat_map(|(at, first)| told[at + 1..].iter().map(move |second| (first, second)));
+    let apart =
+        pairs.filter(|(first, second)| !first.1.contains(second.0) && !second.1.contains(first.0));
+    apart.map(|(first, second)| [first.0, second.0]).collect()
+}
+
+fn draft(missing: &[[&SmolStr; 2]], census: &Census, out: &Judging<'_>) -> FindingDraft {
+    let young = out.settings.millis(&YOUNG);
+    let is_young = |id: &&SmolStr| {
+        census.servers.get(id).and_then(|s| s.age_ms).is_some_and(|age| age < young)
+    };
+    let passing = missing.iter().all(|pair| pair.iter().any(is_young));
+    let pairs: Vec<[SmolStr; 2]> =
+        missing.iter().map(|pair| pair.map(|id| name(id, census))).collect();
+    let all: BTreeSet<&SmolStr> = pairs.iter().flatten().collect();
+    let in_all =
+        all.iter().find(|name| pairs.len() > 1 && pairs.iter().all(|pair| pair.contains(name)));
+    let first = in_all.map_or(&pairs[0][0], |name| *name);
+    let between = Phrase::from("between ").name(&pairs[0][0]).text(" and ").name(&pairs[0][1]);
+    let step = Phrase::from("check that the other servers reach the route port of ").name(first);
+    let evidence =
+        missing.iter().flat_map(|[a, b]| [(a, b), (b, a)]).map(|(by, of)| fact(by, of, census));
+    FindingDraft {
+        severity: if passing { Severity::Info } else { Severity::Warning },
+        claim: Claim::new(Verb::HAVE, "servers without a route", step).detail(between),
+        summary: match pairs.len() {
+            1 => format!("{} and {} do not list each other", pairs[0][0], pairs[0][1]),
+            count => format!("{count} pairs of servers do not list each other"),
+        },
+        key_fields: BTreeMap::from([("kind", "apart".into())]),
+        details: json!({ "kind": "apart", "pairs": pairs }),
+        evidence: evidence.collect(),
+        members: all.into_iter().cloned().collect(),
+    }
+}
+
+fn name(id: &SmolStr, census: &Census) -> SmolStr {
+    census.servers.get(id).map_or_else(|| id.clone(), |server| server.name.clone())
+}
+
+/// One server does not list the other.
+fn fact(by: &SmolStr, of: &SmolStr, census: &Census) -> Fact {
+    let name = census.servers.get(by).map_or(by, |server| &server.name);
+    let routes = Citation::data(Endpoint::ROUTEZ, name, census.bare_routes.contains(by));
+    let path = format!("{}.remote_id", entry("routes", "remote_id", of));
+    routes.fact("route to it", serde_json::Value::Null, path)
+}

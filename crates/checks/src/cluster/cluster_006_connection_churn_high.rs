@@ -1,0 +1,135 @@
+//! `CLUSTER_006`: clients connect again and again.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::connection::closed;
+use nats_hindsight_model::rows::tables::{Server, server};
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::{
+    Bad, ClusterCheck, Ended, Judged, ON_CLUSTERS, ON_SERVER_LOAD, Outcome, Seen, scan_clusters,
+};
+use crate::report::{Severity, Subject};
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+use crate::words;
+
+pub(super) static CHECK: Check = Check {
+    code: "CLUSTER_006",
+    slug: "connection-churn-high",
+    title: "clients connect again and again",
+    severity: Severity::Warning,
+    category: "Errors",
+    required: ON_SERVER_LOAD.required,
+    thresholds: &[&NEW, &LIFETIME],
+    scan: scan_clusters::<ConnectionChurnHigh>(),
+    page: include_str!("cluster_006_connection_churn_high.md"),
+    ..ON_CLUSTERS
+};
+
+static NEW: Threshold =
+    Threshold::count("new", 500, "fewer new connections between two epochs are no finding");
+
+static LIFETIME: Threshold =
+    Threshold::seconds("lifetime", 60, "connections that last longer on average are no finding");
+
+/// The collector connects for every epoch.
+const COLLECTOR: &str = "hindsight collect";
+
+struct ConnectionChurnHigh;
+
+/// The servers of a cluster in one epoch.
+struct Count {
+    time: Timestamp,
+    /// The start of each process.
+    processes: BTreeMap<SmolStr, Timestamp>,
+    /// Connections since these starts.
+    total: u64,
+}
+
+impl ClusterCheck for ConnectionChurnHigh {
+    type Past = Option<Count>;
+    const COLUMNS: &'static [&'static Declared] = &[
+        server::START.declared(),
+        server::CONNECTIONS.declared(),
+        server::TOTAL_CONNECTIONS.declared(),
+        closed::ACCOUNT.declared(),
+        closed::NAME.declared(),
+        closed::IP.declared(),
+        closed::STOP.declared(),
+        closed::REASON.declared(),
+        closed::PENDING.declared(),
+    ];
+    const OR_STATSZ: bool = true;
+    const SINCE_BEFORE: bool = true;
+
+    fn judge(servers: &[Seen<'_, Server>], past: &mut Self::Past, at: &Judging<'_>) -> Judged {
+        let mut now = Count { time: at.context.time, processes: BTreeMap::new(), total: 0 };
+        let mut open = 0_u64;
+        for server in servers {
+            now.processes.insert(server.name().clone(), server.get(server::START)?);
+            now.total = now.total.saturating_add(server.get(server::TOTAL_CONNECTIONS)?);
+            open = open.saturating_add(server.get(server::CONNECTIONS)?);
+        }
+        let (total, time) = (now.total, now.time);
+        let same = past.as_ref().is_none_or(|before| before.processes == now.processes);
+        let Some(before) = past.replace(now) else { return Err(Reason::FirstEpoch.into()) };
+        // The clients of a server that left or restarted had to connect again.
+        if !same {
+            return Ok(Outcome::Ok);
+        }
+        let ended = Ended::of_all(servers, at);
+        let new = total.saturating_sub(before.total).saturating_sub(ended.named(COLLECTOR));
+        let lifetime_ms = lifetime_ms(open, new, millis_between(before.time, time));
+        let is_short = lifetime_ms < at.settings.millis(&LIFETIME);
+        if new < at.settings.count(&NEW).max(1) || !is_short {
+            return Ok(Outcome::Ok);
+        }
+        bad(servers, new, lifetime_ms, &ended).into()
+    }
+}
+
+/// How long a connection lasts on average, if as many end as begin.
+fn lifetime_ms(open: u64, new: u64, time_ms: i64) -> i64 {
+    let lifetime = i128::from(open) * i128::from(time_ms) / i128::from(new.max(1));
+    i64::try_from(lifetime).unwrap_or(i64::MAX)
+}
+
+fn bad(servers: &[Seen<'_, Server>], new: u64, lifetime_ms: i64, ended: &Ended) -> Bad {
+    let names: Vec<SmolStr> = ended.names().into_iter().filter(|name| name != COLLECTOR).collect();
+    let step = if names.is_empty() {
+        Phrase::from("find the program that connects to ").subject().text(" for every message")
+    } else {
+        Phrase::from("let ").names(&names).text(" keep their connections open")
+    };
+    let claim = Claim::new(Verb::HAVE, "clients that connect again and again", step)
+        .detail(format!("{new} new connections"));
+    let claim = servers.iter().fold(claim, |claim, server| {
+        let seat = || Subject::clone(server.subject());
+        claim.explained_by("HINT_001", seat()).explained_by("SERVER_008", seat())
+    });
+    let lifetime = words::duration_ms(lifetime_ms);
+    let summary =
+        format!("{new} connections since the epoch before, which last {lifetime} on average");
+    let columns = [server::CONNECTIONS.declared(), server::TOTAL_CONNECTIONS.declared()];
+    Bad::new(Severity::Warning, claim, summary)
+        .detail("new", new)
+        .detail("lifetime_ms", lifetime_ms)
+        .detail("who", ended.details())
+        .facts(servers.iter().flat_map(|server| server.told_facts(&columns)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::lifetime_ms;
+
+    #[test]
+    fn connections_last_as_long_as_their_number_takes_to_change() {
+        assert_eq!(lifetime_ms(100, 6_000, 3_600_000), 60_000);
+        assert_eq!(lifetime_ms(0, 600, 60_000), 0);
+        assert_eq!(lifetime_ms(u64::MAX, 1, i64::MAX), i64::MAX);
+    }
+}

@@ -1,0 +1,20 @@
+//! Checks about the connections of clients. Connections come and go, so their server is the subject.
+
+mod conn_001_high_client_rtt;
+mod conn_002_client_pending_pressure;
+mod conn_003_connection_stopped;
+mod programs;
+mod reasons;
+mod servers;
+
+pub(crate) use programs::Told;
+pub(crate) use servers::{Server as ListedServer, open_connections};
+
+use crate::check::Check;
+
+/// The family.
+pub const CHECKS: &[&Check] = &[
+    &conn_001_high_client_rtt::CHECK,
+    &conn_002_client_pending_pressure::CHECK,
+    &conn_003_connection_stopped::CHECK,
+];

@@ -1,0 +1,77 @@
+//! `CONSUMER_002`: a replica of a consumer is far behind its leader.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Consumer, ConsumerPeer, Peer, consumer};
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::{
+    Bad, Judged, Lead, ON_CONSUMERS, Outcome, RowCheck, SILENT_AFTER, Seen, YOUNG, explained, scan,
+};
+use crate::report::Severity;
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Judging, Phrase, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "CONSUMER_002",
+    slug: "consumer-replica-lag",
+    title: "a replica of a consumer is far behind its leader",
+    severity: Severity::Warning,
+    category: "Consistency",
+    thresholds: &[&LAG, &SILENT_AFTER, &YOUNG],
+    scan: scan::<ConsumerReplicaLag>(),
+    page: include_str!("consumer_002_consumer_replica_lag.md"),
+    ..ON_CONSUMERS
+};
+
+static LAG: Threshold = Threshold::count("lag", 1000, "a replica may be behind by so many entries");
+
+struct ConsumerReplicaLag;
+
+impl RowCheck for ConsumerReplicaLag {
+    type Table = Consumer;
+    type Past = Lead;
+    const COLUMNS: &'static [&'static Declared] = &[
+        consumer::LEADER.declared(),
+        consumer::LEADER_SINCE.declared(),
+        ConsumerPeer::NAME.declared(),
+        ConsumerPeer::CURRENT.declared(),
+        ConsumerPeer::OFFLINE.declared(),
+        ConsumerPeer::ACTIVE.declared(),
+        ConsumerPeer::LAG.declared(),
+    ];
+
+    fn judge(seen: &Seen<'_, Consumer>, lead: &mut Lead, at: &Judging<'_>) -> Judged {
+        let group = lead.group(seen, at)?;
+        if group.size < 2 {
+            return Ok(Outcome::NotApplicable);
+        }
+        let (mut behind, mut facts) = (Vec::new(), Vec::new());
+        for row in seen.row()?.below::<ConsumerPeer>() {
+            let (name, lag) =
+                (seen.name_of(&row.get(ConsumerPeer::NAME)?), row.get(ConsumerPeer::LAG)?);
+            // CONSUMER_001 tells of those that are silent.
+            let is_silent = group.silent.iter().any(|silent| silent.name == name);
+            if lag > at.settings.count(&LAG) && !is_silent {
+                facts.extend(seen.facts(&row, &[ConsumerPeer::LAG.declared()]));
+                behind.push((name, lag));
+            }
+        }
+        let Some((worst, lag)) = behind.iter().max_by_key(|(_, lag)| *lag) else {
+            return Ok(Outcome::Ok);
+        };
+        let names: Vec<_> = behind.iter().map(|(name, _)| name.clone()).collect();
+        let passing = names.iter().all(|name| seen.is_excused(name, at));
+        let severity = if passing { Severity::Info } else { Severity::Warning };
+        let step = Phrase::from("look at the load and the disk of ").names(&names);
+        let claim = Claim::new(Verb::HAVE, "a replica that is behind", step)
+            .detail(Phrase::from("on ").name(worst).text(&format!(", by {lag} entries")));
+        let summary = format!("{worst} lacks {lag} entries of deliveries and acknowledgements");
+        Bad::new(severity, explained(claim, seen, &names), summary)
+            .columns(Vec::new())
+            .detail("behind", names.iter().map(SmolStr::as_str).collect::<Vec<_>>())
+            .detail("lag", *lag)
+            .facts(facts)
+            .into()
+    }
+}

@@ -1,0 +1,179 @@
+//! `CONSUMER_004`: a stream dropped messages that a consumer had not read.
+
+use nats_hindsight_model::rows::tables::{
+    Consumer, JetStream, Stream, consumer, jetstream, stream,
+};
+use nats_hindsight_model::rows::{Declared, Row};
+
+use crate::check::Check;
+use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, scan};
+use crate::report::Severity;
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+
+pub(super) static CHECK: Check = Check {
+    code: "CONSUMER_004",
+    slug: "consumer-missed-messages",
+    title: "a stream dropped messages that a consumer had not read",
+    severity: Severity::Critical,
+    category: "Consistency",
+    thresholds: &[&NEAR, &IN_USE],
+    scan: scan::<ConsumerMissedMessages>(),
+    page: include_str!("consumer_004_consumer_missed_messages.md"),
+    ..ON_CONSUMERS
+};
+
+static NEAR: Threshold = Threshold::percent(
+    "near",
+    90,
+    "share of a limit from which on the stream drops messages by itself",
+);
+
+static IN_USE: Threshold =
+    Threshold::seconds("in_use", 3600, "a consumer that delivered within this time is in use");
+
+struct ConsumerMissedMessages;
+
+impl RowCheck for ConsumerMissedMessages {
+    type Table = Consumer;
+    type Past = Option<Progress>;
+    const COLUMNS: &'static [&'static Declared] = &[
+        consumer::DELIVERED.declared(),
+        consumer::DELIVERED_SEQ.declared(),
+        consumer::DELIVERED_AT.declared(),
+        consumer::PENDING.declared(),
+        consumer::FILTER.declared(),
+        consumer::FILTERS.declared(),
+        consumer::WAITING.declared(),
+        consumer::PUSH_BOUND.declared(),
+        consumer::NOW.declared(),
+        stream::FIRST_SEQ.declared(),
+        stream::MESSAGES.declared(),
+        stream::BYTES.declared(),
+        stream::DISCARD.declared(),
+        stream::MAX_MSGS.declared(),
+        stream::MAX_BYTES.declared(),
+        stream::MAX_AGE.declared(),
+        stream::MAX_MSGS_PER_SUBJECT.declared(),
+        stream::FIRST_TS.declared(),
+        stream::LAST_TS.declared(),
+        stream::CREATED.declared(),
+        stream::RETENTION.declared(),
+        stream::MIRROR_FILTER.declared(),
+        stream::MIRROR_TRANSFORMS.declared(),
+        stream::ALLOW_MSG_TTL.declared(),
+        jetstream::NOW.declared(),
+    ];
+
+    fn judge(seen: &Seen<'_, Consumer>, past: &mut Option<Progress>, at: &Judging<'_>) -> Judged {
+        let (row, stream) = (seen.row()?, seen.stream()?);
+        let now = Progress {
+            delivered: row.get(consumer::DELIVERED)?,
+            pending: row.get(consumer::PENDING)?,
+        };
+        let before = past.replace(now);
+        // Read to its end, a consumer stands one before the first message.
+        let next = row.get(consumer::DELIVERED_SEQ)?.saturating_add(1);
+        let passed_over = stream.get(stream::FIRST_SEQ)?.saturating_sub(next);
+        if stream.get(stream::MAX_MSGS_PER_SUBJECT)? > 0 || !is_in_use(&row, at)? {
+            return Ok(Outcome::NotApplicable);
+        }
+        // A purge moves consumers to the new first message. Expiry leaves them where they were.
+        let has_expired = passed_over > 0 && may_have_expired(&stream)?;
+        if !has_expired && !drops_by_itself(&stream, at.settings.count(&NEAR))? {
+            return Ok(Outcome::Ok);
+        }
+        let is_filtered = !row.get(consumer::FILTER)?.is_empty()
+            || !row.get(consumer::FILTERS)?.is_empty()
+            || (passed_over > 0 && skips_sequences(&stream)?);
+        let missed = if is_filtered {
+            // It stands still as long as nothing matches, so its place proves nothing.
+            let Some(before) = before else { return Err(Reason::FirstEpoch.into()) };
+            let read = now.delivered.saturating_sub(before.delivered);
+            before.pending.saturating_sub(read).saturating_sub(now.pending)
+        } else {
+            passed_over
+        };
+        if missed == 0 {
+            return Ok(Outcome::Ok);
+        }
+        missed_messages(missed, seen).into()
+    }
+}
+
+fn missed_messages(missed: u64, seen: &Seen<'_, Consumer>) -> Bad {
+    let step = Phrase::from("speed up the programs that read from ")
+        .subject()
+        .text(", or raise the limits of the stream");
+    let claim = Claim::new(Verb::HAVE, "missed messages", step)
+        .detail(format!("{missed} were dropped unread"));
+    // Where a stream keeps messages only until they are read, its limit is the fault.
+    let cause = |code| Some((code, seen.stream_subject()?));
+    let summary = format!("the stream dropped {missed} messages that it had not read");
+    let columns = [stream::FIRST_SEQ.declared(), stream::MESSAGES.declared()];
+    Bad::new(Severity::Critical, claim, summary)
+        .detail("missed", missed)
+        .facts(seen.stream_facts(&columns))
+        .explained_by(cause("JETSTREAM_003"))
+        .explained_by(cause("JETSTREAM_010"))
+}
+
+/// Whether somebody reads from a consumer, or did so a while ago.
+fn is_in_use(row: &Row<'_, Consumer>, at: &Judging<'_>) -> Result<bool, Hidden> {
+    let last = row.get(consumer::DELIVERED_AT).ok().zip(row.get(consumer::NOW).ok());
+    let recent = |(last, now)| millis_between(last, now) < at.settings.millis(&IN_USE);
+    Ok(row.get(consumer::WAITING)? > 0
+        || row.get(consumer::PUSH_BOUND)?
+        || last.is_some_and(recent))
+}
+
+/// How far a consumer was.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Progress {
+    delivered: u64,
+    pending: u64,
+}
+
+/// Whether the stream mirrors only some subjects. It keeps the sequences of its origin, so most of them never
+/// had a message here.
+fn skips_sequences(stream: &Row<'_, Stream>) -> Result<bool, Hidden> {
+    let has_transforms = stream.get(stream::MIRROR_TRANSFORMS).is_ok();
+    Ok(has_transforms || !stream.get(stream::MIRROR_FILTER)?.is_empty())
+}
+
+/// Whether the messages before the first one can have expired. After a burst they all expire at once, and the
+/// stream is then empty or begins with a young message, far from every limit.
+fn may_have_expired(stream: &Row<'_, Stream>) -> Result<bool, Hidden> {
+    let max_age_ms = i64::try_from(stream.get(stream::MAX_AGE)? / 1_000_000).unwrap_or(i64::MAX);
+    // With another retention, acknowledgements move the first message, too, and the replies about the stream and
+    // the consumer are of different moments.
+    let keeps_read = stream.get(stream::RETENTION)? == "limits";
+    if keeps_read && stream.get(stream::ALLOW_MSG_TTL)? {
+        return Ok(true);
+    }
+    let is_empty = stream.get(stream::MESSAGES)? == 0;
+    if max_age_ms == 0 || !(is_empty || keeps_read) {
+        return Ok(false);
+    }
+    let stored = stream.get(if is_empty { stream::LAST_TS } else { stream::CREATED })?;
+    Ok(millis_between(stored, stream.above::<JetStream>().get(jetstream::NOW)?) >= max_age_ms)
+}
+
+/// Whether the stream is deleting its oldest messages because of a limit.
+fn drops_by_itself(stream: &Row<'_, Stream>, near: u64) -> Result<bool, Hidden> {
+    let is_near = |used: u64, most: u64| {
+        most > 0 && u128::from(used) * 100 >= u128::from(most) * u128::from(near)
+    };
+    let limit = |most: i64| u64::try_from(most).unwrap_or(0);
+    let (messages, max_age_ms) =
+        (stream.get(stream::MESSAGES)?, stream.get(stream::MAX_AGE)? / 1_000_000);
+    let is_full = is_near(messages, limit(stream.get(stream::MAX_MSGS)?))
+        || is_near(stream.get(stream::BYTES)?, limit(stream.get(stream::MAX_BYTES)?));
+    let drops_old = stream.get(stream::DISCARD)? == "old";
+    if max_age_ms == 0 || messages == 0 {
+        return Ok(is_full && drops_old);
+    }
+    let now = stream.above::<JetStream>().get(jetstream::NOW)?;
+    let age_ms = millis_between(stream.get(stream::FIRST_TS)?, now);
+    Ok((is_full && drops_old) || is_near(u64::try_from(age_ms).unwrap_or(0), max_age_ms))
+}

@@ -1,0 +1,31 @@
+//! `CONSUMER_006`: a consumer waits for more acknowledgements than its owner allows.
+
+use nats_hindsight_model::rows::Column;
+use nats_hindsight_model::rows::tables::{Consumer, consumer};
+
+use super::limits::{Most, Number};
+use crate::check::Check;
+use crate::kit::monitor::{self, Key, Watched};
+use crate::kit::{ON_CONSUMERS, scan};
+use crate::report::Severity;
+
+pub(super) static CHECK: Check = Check {
+    code: "CONSUMER_006",
+    slug: "consumer-outstanding-ack",
+    title: "a consumer waits for more acknowledgements than its owner allows",
+    severity: Severity::Critical,
+    category: "Saturation",
+    scan: scan::<Watched<Most<ConsumerOutstandingAck>>>(),
+    page: include_str!("consumer_006_consumer_outstanding_ack.md"),
+    ..ON_CONSUMERS
+};
+
+struct ConsumerOutstandingAck;
+
+impl Number for ConsumerOutstandingAck {
+    const KEY: &'static Key = &monitor::OUTSTANDING_ACK;
+    const COLUMN: Column<Consumer, u64> = consumer::ACK_PENDING;
+    const WHAT: &'static str = "unacknowledged messages";
+    const STEP: [&'static str; 2] =
+        ["check that the programs that read from ", " acknowledge what they have done"];
+}

@@ -1,0 +1,31 @@
+//! `CONSUMER_008`: more messages wait for a consumer than its owner allows.
+
+use nats_hindsight_model::rows::Column;
+use nats_hindsight_model::rows::tables::{Consumer, consumer};
+
+use super::limits::{Most, Number};
+use crate::check::Check;
+use crate::kit::monitor::{self, Key, Watched};
+use crate::kit::{ON_CONSUMERS, scan};
+use crate::report::Severity;
+
+pub(super) static CHECK: Check = Check {
+    code: "CONSUMER_008",
+    slug: "consumer-unprocessed",
+    title: "more messages wait for a consumer than its owner allows",
+    severity: Severity::Critical,
+    category: "Saturation",
+    scan: scan::<Watched<Most<ConsumerUnprocessed>>>(),
+    page: include_str!("consumer_008_consumer_unprocessed.md"),
+    ..ON_CONSUMERS
+};
+
+struct ConsumerUnprocessed;
+
+impl Number for ConsumerUnprocessed {
+    const KEY: &'static Key = &monitor::UNPROCESSED;
+    const COLUMN: Column<Consumer, u64> = consumer::PENDING;
+    const WHAT: &'static str = "waiting messages";
+    const STEP: [&'static str; 2] =
+        ["check the programs that read from ", ", or start more of them"];
+}

@@ -1,0 +1,30 @@
+//! `CONSUMER_010`: nothing was acknowledged to a consumer for longer than its owner allows.
+
+use jiff::Timestamp;
+use nats_hindsight_model::rows::Column;
+use nats_hindsight_model::rows::tables::{Consumer, consumer};
+
+use super::limits::{Event, Longest};
+use crate::check::Check;
+use crate::kit::monitor::{self, Key, Watched};
+use crate::kit::{ON_CONSUMERS, scan};
+use crate::report::Severity;
+
+pub(super) static CHECK: Check = Check {
+    code: "CONSUMER_010",
+    slug: "consumer-last-ack",
+    title: "nothing was acknowledged to a consumer for longer than its owner allows",
+    severity: Severity::Critical,
+    category: "Health",
+    scan: scan::<Watched<Longest<ConsumerLastAck>>>(),
+    page: include_str!("consumer_010_consumer_last_ack.md"),
+    ..ON_CONSUMERS
+};
+
+struct ConsumerLastAck;
+
+impl Event for ConsumerLastAck {
+    const KEY: &'static Key = &monitor::LAST_ACK;
+    const AT: Column<Consumer, Timestamp> = consumer::ACKED_AT;
+    const WHAT: &'static str = "acknowledgements";
+}

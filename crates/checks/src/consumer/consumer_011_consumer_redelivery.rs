@@ -1,0 +1,30 @@
+//! `CONSUMER_011`: a consumer delivers more messages again than its owner allows.
+
+use nats_hindsight_model::rows::Column;
+use nats_hindsight_model::rows::tables::{Consumer, consumer};
+
+use super::limits::{Most, Number};
+use crate::check::Check;
+use crate::kit::monitor::{self, Key, Watched};
+use crate::kit::{ON_CONSUMERS, scan};
+use crate::report::Severity;
+
+pub(super) static CHECK: Check = Check {
+    code: "CONSUMER_011",
+    slug: "consumer-redelivery",
+    title: "a consumer delivers more messages again than its owner allows",
+    severity: Severity::Critical,
+    category: "Errors",
+    scan: scan::<Watched<Most<ConsumerRedelivery>>>(),
+    page: include_str!("consumer_011_consumer_redelivery.md"),
+    ..ON_CONSUMERS
+};
+
+struct ConsumerRedelivery;
+
+impl Number for ConsumerRedelivery {
+    const KEY: &'static Key = &monitor::REDELIVERY;
+    const COLUMN: Column<Consumer, u64> = consumer::REDELIVERED;
+    const WHAT: &'static str = "repeated deliveries";
+    const STEP: [&'static str; 2] = ["look at the errors of the programs that read from ", ""];
+}

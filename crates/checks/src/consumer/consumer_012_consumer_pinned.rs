@@ -1,0 +1,73 @@
+//! `CONSUMER_012`: a consumer has no pinned client, and its owner wants one.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Consumer, PriorityGroup, consumer, priority};
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::monitor::{self, Key, Watch, Watched};
+use crate::kit::{Bad, Judged, ON_CONSUMERS, Outcome, Seen, scan};
+use crate::report::Severity;
+use crate::verdict::{Claim, Judging, Phrase, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "CONSUMER_012",
+    slug: "consumer-pinned",
+    title: "a consumer has no pinned client, and its owner wants one",
+    severity: Severity::Critical,
+    category: "Consistency",
+    scan: scan::<Watched<ConsumerPinned>>(),
+    page: include_str!("consumer_012_consumer_pinned.md"),
+    ..ON_CONSUMERS
+};
+
+/// The policy under which one client gets all messages of its group.
+const PINNED_CLIENT: &str = "pinned_client";
+
+struct ConsumerPinned;
+
+impl Watch for ConsumerPinned {
+    type Of = Consumer;
+    type Past = ();
+    const KEY: &'static Key = &monitor::PINNED;
+    const COLUMNS: &'static [&'static Declared] = &[
+        consumer::LEADER.declared(),
+        consumer::PRIORITY.declared(),
+        consumer::METADATA.declared(),
+        priority::NAME.declared(),
+        priority::PINNED.declared(),
+    ];
+
+    fn judge(seen: &Seen<'_, Consumer>, _: u64, (): &mut (), _: &Judging<'_>) -> Judged {
+        let row = seen.row()?;
+        let policy = row.get(consumer::PRIORITY)?;
+        if policy != PINNED_CLIENT {
+            if !seen.attendance().has_reached(&row.get(consumer::LEADER)?, (2, 11, 0)) {
+                return Ok(Outcome::NotApplicable);
+            }
+            let step =
+                Phrase::from("make ").subject().text(" anew with the policy `pinned_client`");
+            let claim = Claim::new(Verb::HAVE, "no pinned clients", step)
+                .detail("its policy does not pin any");
+            let summary = "its owner wants pinned clients, and its policy does not pin any";
+            return Bad::new(Severity::Critical, claim, summary).kind("policy").into();
+        }
+        let mut groups = Vec::new();
+        for group in row.below::<PriorityGroup>() {
+            if group.get(priority::PINNED)?.is_empty() {
+                groups.push(group.get(priority::NAME)?);
+            }
+        }
+        if groups.is_empty() {
+            return Ok(Outcome::Ok);
+        }
+        let step = Phrase::from("start the programs that read from ").subject();
+        let claim = Claim::new(Verb::HAVE, "no pinned client", step)
+            .detail(Phrase::from("in group ").names(&groups));
+        let summary = format!("nobody reads for {}", groups.join(", "));
+        Bad::new(Severity::Critical, claim, summary)
+            .kind("client")
+            .detail("groups", groups.iter().map(SmolStr::as_str).collect::<Vec<_>>())
+            .into()
+    }
+}

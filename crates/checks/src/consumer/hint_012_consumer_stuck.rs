@@ -1,0 +1,108 @@
+//! `HINT_012`: messages and clients wait for each other, and a consumer delivers nothing.
+
+use jiff::Timestamp;
+use nats_hindsight_model::rows::tables::{Consumer, consumer};
+use nats_hindsight_model::rows::{Declared, Row};
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, scan};
+use crate::report::Severity;
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+
+pub(super) static CHECK: Check = Check {
+    code: "HINT_012",
+    slug: "consumer-stuck",
+    title: "messages and clients wait, and a consumer delivers nothing",
+    severity: Severity::Critical,
+    category: "Health",
+    thresholds: &[&STUCK_FOR],
+    scan: scan::<ConsumerStuck>(),
+    page: include_str!("hint_012_consumer_stuck.md"),
+    ..ON_CONSUMERS
+};
+
+static STUCK_FOR: Threshold =
+    Threshold::seconds("stuck_for", 30, "a consumer that delivers nothing for so long is stuck");
+
+struct ConsumerStuck;
+
+/// Where a consumer stood, and since when it delivered nothing although it could.
+#[derive(Debug, PartialEq, Eq)]
+struct Place {
+    leader: SmolStr,
+    delivered: u64,
+    still_since: Option<Timestamp>,
+    /// The last epoch in which it was heard.
+    at: Timestamp,
+}
+
+impl RowCheck for ConsumerStuck {
+    type Table = Consumer;
+    type Past = Option<Place>;
+    const COLUMNS: &'static [&'static Declared] = &[
+        consumer::LEADER.declared(),
+        consumer::DELIVERED.declared(),
+        consumer::PENDING.declared(),
+        consumer::WAITING.declared(),
+        consumer::PUSH_BOUND.declared(),
+        consumer::PAUSED.declared(),
+        consumer::ACK_PENDING.declared(),
+        consumer::MAX_ACK_PENDING.declared(),
+        consumer::RATE_LIMIT.declared(),
+        consumer::REPLAY.declared(),
+        consumer::PRIORITY.declared(),
+    ];
+
+    fn judge(seen: &Seen<'_, Consumer>, past: &mut Option<Place>, at: &Judging<'_>) -> Judged {
+        let row = seen.row()?;
+        // A server without a cluster names no leader.
+        let leader = row.get(consumer::LEADER).unwrap_or_default();
+        let delivered = row.get(consumer::DELIVERED)?;
+        let before = past.take();
+        let (is_first, heard) = (before.is_none(), before.as_ref().map(|before| before.at));
+        let stood =
+            before.filter(|before| before.leader == leader && before.delivered == delivered);
+        let since = stood.and_then(|before| before.still_since).unwrap_or(at.context.time);
+        let still_since = could_deliver(&row)?.then_some(since);
+        *past = Some(Place { leader, delivered, still_since, at: at.context.time });
+        let Some(since) = still_since else { return Ok(Outcome::Ok) };
+        let still_ms = millis_between(since, at.context.time);
+        if is_first {
+            return Err(Reason::FirstEpoch.into());
+        } else if still_ms == 0 {
+            // It may have moved and stood since it was last heard.
+            let is_whole = heard == at.context.previous;
+            return if is_whole { Ok(Outcome::Ok) } else { Err(Reason::FirstEpoch.into()) };
+        } else if still_ms < at.settings.millis(&STUCK_FOR) {
+            return Err(Reason::HistoryShort.into());
+        }
+        stuck(row.get(consumer::PENDING)?, still_ms / 1000).into()
+    }
+}
+
+fn stuck(waiting: u64, seconds: i64) -> Bad {
+    let step = Phrase::from("let the leader of ")
+        .subject()
+        .text(" step down: `nats consumer cluster step-down`");
+    let claim = Claim::new(Verb::BE, "stuck", step)
+        .detail(format!("{waiting} messages wait, and so do its clients"))
+        .concluded("it could deliver and did not, for several epochs")
+        .then("keep this recording for a bug report");
+    let summary =
+        format!("it delivered nothing for {seconds} s, while messages and clients waited");
+    Bad::new(Severity::Critical, claim, summary).detail("still_s", seconds)
+}
+
+/// Whether messages wait, and so does somebody who may have them now.
+fn could_deliver(row: &Row<'_, Consumer>) -> Result<bool, Hidden> {
+    let most = u64::try_from(row.get(consumer::MAX_ACK_PENDING)?).unwrap_or(0);
+    let has_room = most == 0 || row.get(consumer::ACK_PENDING)? < most;
+    let has_client = row.get(consumer::WAITING)? > 0 || row.get(consumer::PUSH_BOUND)?;
+    let is_held_back = row.get(consumer::PAUSED)?
+        || row.get(consumer::RATE_LIMIT)? > 0
+        || row.get(consumer::REPLAY)? != "instant"
+        || !matches!(row.get(consumer::PRIORITY)?.as_str(), "" | "none");
+    Ok(row.get(consumer::PENDING)? > 0 && has_client && has_room && !is_held_back)
+}

@@ -1,0 +1,36 @@
+//! `HINT_005`: a stream has a replica that its leader does not hear.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::Stream;
+
+use crate::check::Check;
+use crate::kit::{
+    Grouped, Judged, Lead, ON_STREAMS, RowCheck, SILENT_AFTER, Seen, YOUNG, scan, silent_member,
+};
+use crate::report::Severity;
+use crate::verdict::Judging;
+
+pub(super) static CHECK: Check = Check {
+    code: "HINT_005",
+    slug: "stream-replica-offline",
+    title: "a stream has a replica that its leader does not hear",
+    severity: Severity::Warning,
+    category: "Health",
+    thresholds: &[&SILENT_AFTER, &YOUNG],
+    scan: scan::<StreamReplicaOffline>(),
+    page: include_str!("hint_005_stream_replica_offline.md"),
+    ..ON_STREAMS
+};
+
+struct StreamReplicaOffline;
+
+impl RowCheck for StreamReplicaOffline {
+    type Table = Stream;
+    type Past = Lead;
+    const COLUMNS: &'static [&'static Declared] = <Stream as Grouped>::GROUP;
+    const TOLD_BY: &'static [&'static str] = &["JETSTREAM_008"];
+
+    fn judge(seen: &Seen<'_, Stream>, lead: &mut Lead, at: &Judging<'_>) -> Judged {
+        silent_member(seen, lead, at)
+    }
+}

@@ -1,0 +1,126 @@
+//! `JETSTREAM_001`: a replica of a stream is far behind its leader.
+
+use nats_hindsight_model::rows::tables::{JetStream, Peer, Stream, StreamPeer, jetstream, stream};
+use nats_hindsight_model::rows::{Declared, Row};
+use serde_json::json;
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::jetstream::late::Late;
+use crate::kit::{Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, YOUNG, scan};
+use crate::report::Severity;
+use crate::settings::Threshold;
+use crate::verdict::{Judging, millis_between};
+
+pub(super) static CHECK: Check = Check {
+    code: "JETSTREAM_001",
+    slug: "stream-replica-lag",
+    title: "a replica of a stream is far behind its leader",
+    severity: Severity::Warning,
+    category: "Consistency",
+    thresholds: &[&MIN_BEHIND, &SHARE, &YOUNG],
+    scan: scan::<StreamReplicaLag>(),
+    page: include_str!("jetstream_001_stream_replica_lag.md"),
+    ..ON_STREAMS
+};
+
+static MIN_BEHIND: Threshold =
+    Threshold::count("min_behind", 100, "fewer messages behind are no finding");
+
+static SHARE: Threshold = Threshold::percent("share", 10, "share of the messages of the leader");
+
+struct StreamReplicaLag;
+
+impl RowCheck for StreamReplicaLag {
+    type Table = Stream;
+    type Past = ();
+    const TOLD_BY: &'static [&'static str] = &["HINT_005"];
+    const COLUMNS: &'static [&'static Declared] = &[
+        stream::LAST_SEQ.declared(),
+        stream::FIRST_SEQ.declared(),
+        stream::MESSAGES.declared(),
+        stream::FIRST_TS.declared(),
+        stream::LAST_TS.declared(),
+        StreamPeer::NAME.declared(),
+        StreamPeer::CURRENT.declared(),
+        StreamPeer::LAG.declared(),
+        jetstream::NOW.declared(),
+    ];
+
+    fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
+        let leader = stream.row()?;
+        let (last, messages) = (leader.get(stream::LAST_SEQ)?, leader.get(stream::MESSAGES)?);
+        let share = u128::from(messages) * u128::from(at.settings.count(&SHARE)) / 100;
+        let share = u64::try_from(share).unwrap_or(u64::MAX);
+        let most = share.max(at.settings.count(&MIN_BEHIND)).max(in_flight(&leader)).max(1);
+        let (mut late, mut hidden, mut peers) = (Vec::new(), None, 0);
+        for peer in leader.below::<StreamPeer>() {
+            peers += 1;
+            let server = peer.get(StreamPeer::NAME)?;
+            let row = stream.of_server(&server).transpose()?;
+            let behind = if let Some(row) = row {
+                last.saturating_sub(row.get(stream::LAST_SEQ)?)
+            } else {
+                // The leader counts entries. Nearly all hold a message, and some hold thousands.
+                hidden = hidden.or_else(|| Some(stream.attendance().hidden_by(&server)));
+                peer.get(StreamPeer::LAG)?
+            };
+            if behind >= most && !peer.get(StreamPeer::CURRENT)? {
+                late.push(late_by(behind, &peer, server, stream)?);
+            }
+        }
+        if peers == 0 {
+            return Ok(Outcome::NotApplicable);
+        }
+        let is_passing = Late::are_excused(&late, stream, at);
+        match hidden {
+            Some(hidden) if late.is_empty() => Err(hidden),
+            _ => {
+                let severity = if is_passing { Severity::Info } else { Severity::Warning };
+                Late::judge(late, stream, (severity, "a replica that is behind"))
+            }
+        }
+    }
+}
+
+fn late_by(
+    behind: u64,
+    peer: &Row<'_, StreamPeer>,
+    server: SmolStr,
+    stream: &Seen<'_, Stream>,
+) -> Result<Late, Hidden> {
+    let last = [stream::LAST_SEQ.declared()];
+    let leader = stream.facts(&stream.row()?, &last);
+    let own = stream.facts_of(&server, &last);
+    // The leader alone does not know how many messages are in the entries that a replica lacks.
+    let (least, of_peer) = if own.is_empty() {
+        ("at least ", &[StreamPeer::LAG.declared(), StreamPeer::CURRENT.declared()][..])
+    } else {
+        ("", &[StreamPeer::CURRENT.declared()][..])
+    };
+    let told = stream.facts(peer, of_peer);
+    Ok(Late {
+        row: json!({ "server": server, "behind": behind, "lag": peer.get(StreamPeer::LAG)? }),
+        server,
+        by: behind,
+        words: format!("{least}{behind} messages behind"),
+        facts: leader.into_iter().chain(own).chain(told).collect(),
+    })
+}
+
+/// The messages of two seconds, if the stream is in use at this moment.
+fn in_flight(leader: &Row<'_, Stream>) -> u64 {
+    let whole: Row<'_, JetStream> = leader.above();
+    let times =
+        (leader.get(stream::FIRST_TS), leader.get(stream::LAST_TS), whole.get(jetstream::NOW));
+    let (Ok(first), Ok(last), Ok(now)) = times else { return 0 };
+    let (Ok(from), Ok(to)) = (leader.get(stream::FIRST_SEQ), leader.get(stream::LAST_SEQ)) else {
+        return 0;
+    };
+    let lasted = u64::try_from(millis_between(first, last)).unwrap_or(0).max(1);
+    if millis_between(last, now) > 2000 {
+        0
+    } else {
+        to.saturating_sub(from).saturating_mul(2000) / lasted
+    }
+}

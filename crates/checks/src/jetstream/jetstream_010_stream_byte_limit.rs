@@ -1,0 +1,51 @@
+//! `JETSTREAM_010`: a stream is near its limit of bytes, and that does harm.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Stream, stream};
+
+use crate::check::Check;
+use crate::jetstream::limit::Limit;
+use crate::kit::{Judged, ON_STREAMS, Open, RowCheck, Seen, scan};
+use crate::report::Severity;
+use crate::settings::Threshold;
+use crate::verdict::Judging;
+
+pub(super) static CHECK: Check = Check {
+    code: "JETSTREAM_010",
+    slug: "stream-byte-limit",
+    title: "a stream is near its limit of bytes",
+    severity: Severity::Warning,
+    category: "Saturation",
+    thresholds: &[&NEAR],
+    scan: scan::<StreamByteLimit>(),
+    page: include_str!("jetstream_010_stream_byte_limit.md"),
+    ..ON_STREAMS
+};
+
+static NEAR: Threshold =
+    Threshold::percent("near", 90, "share of the limit from which on it is a finding");
+
+struct StreamByteLimit;
+
+impl RowCheck for StreamByteLimit {
+    type Table = Stream;
+    type Past = Open;
+    const COLUMNS: &'static [&'static Declared] = &[
+        stream::BYTES.declared(),
+        stream::MAX_BYTES.declared(),
+        stream::MESSAGES.declared(),
+        stream::DISCARD.declared(),
+        stream::RETENTION.declared(),
+        stream::SEALED.declared(),
+        stream::MIRROR.declared(),
+    ];
+
+    fn judge(stream: &Seen<'_, Stream>, open: &mut Open, at: &Judging<'_>) -> Judged {
+        let (used, most) = (stream.get(stream::BYTES)?, stream.get(stream::MAX_BYTES)?);
+        // A refused message never fills the last bytes, so less room than one message is full.
+        let average = used / stream.get(stream::MESSAGES)?.max(1);
+        let room = u64::try_from(most).unwrap_or(0).saturating_sub(used);
+        let limit = Limit { used, most, is_full: room < average, unit: "bytes" };
+        limit.judge(stream, &NEAR, open, at)
+    }
+}

@@ -1,0 +1,100 @@
+//! `JETSTREAM_014`: replicas of a stream hold different messages although they are up to date.
+
+use std::collections::BTreeSet;
+
+use nats_hindsight_model::rows::tables::{Peer, Stream, StreamPeer, stream};
+use nats_hindsight_model::rows::{Declared, Row};
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::{Bad, Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::report::{Severity, Subject};
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "JETSTREAM_014",
+    slug: "replica-divergence",
+    title: "replicas of a stream hold different messages",
+    severity: Severity::Warning,
+    category: "Consistency",
+    scan: scan::<ReplicaDivergence>(),
+    page: include_str!("jetstream_014_replica_divergence.md"),
+    ..ON_STREAMS
+};
+
+struct ReplicaDivergence;
+
+/// The replicas that differed in the epoch before.
+type Different = BTreeSet<SmolStr>;
+
+impl RowCheck for ReplicaDivergence {
+    type Table = Stream;
+    type Past = Different;
+    const COLUMNS: &'static [&'static Declared] = &[
+        stream::RETENTION.declared(),
+        stream::FIRST_SEQ.declared(),
+        stream::LAST_SEQ.declared(),
+        stream::MESSAGES.declared(),
+        StreamPeer::CURRENT.declared(),
+    ];
+
+    fn judge(stream: &Seen<'_, Stream>, before: &mut Different, _: &Judging<'_>) -> Judged {
+        let leader = stream.row()?;
+        // Elsewhere replicas delete a message when they learn that it was read.
+        if leader.get(stream::RETENTION)? != "limits"
+            || leader.below::<StreamPeer>().next().is_none()
+        {
+            return Ok(Outcome::NotApplicable);
+        }
+        let (now, hidden) = different(stream, &leader)?;
+        let lasting = now.intersection(before).next().cloned();
+        let is_new = !now.is_empty();
+        *before = now;
+        let Some(server) = lasting else {
+            let hidden = if is_new { Some(Reason::Contradiction.into()) } else { hidden };
+            return hidden.map_or(Ok(Outcome::Ok), Err);
+        };
+        let step = Phrase::from("find out which replica of ").subject().text(" lacks messages");
+        let claim = Claim::new(Verb::HAVE, "replicas that differ", step)
+            .then("rebuild that replica as `hindsight explain JETSTREAM_013` describes")
+            .detail(Phrase::from("on ").name(&server))
+            .explained_by("JETSTREAM_001", Subject::clone(stream.subject()));
+        let summary =
+            format!("{server} has the last message of the leader, and not the same others");
+        let columns = [stream::MESSAGES.declared(), stream::FIRST_SEQ.declared()];
+        let servers: Vec<&str> = before.iter().map(SmolStr::as_str).collect();
+        Bad::new(Severity::Warning, claim, summary)
+            .detail("servers", servers)
+            .facts(stream.facts_of(&server, &columns))
+            .into()
+    }
+}
+
+/// The followers that have the last message of the leader and lack others or have more, and why one
+/// cannot be compared.
+fn different(
+    stream: &Seen<'_, Stream>,
+    leader: &Row<'_, Stream>,
+) -> Result<(Different, Option<Hidden>), Hidden> {
+    let (last, deleted) = (leader.get(stream::LAST_SEQ)?, deleted(leader)?);
+    let (mut all, mut hidden) = (Different::new(), None);
+    for peer in leader.below::<StreamPeer>() {
+        let name = peer.get(StreamPeer::NAME)?;
+        let Some(row) = stream.of_server(&name).transpose()? else {
+            hidden = Some(stream.attendance().hidden_by(&name));
+            continue;
+        };
+        let is_current = peer.get(StreamPeer::CURRENT)? && row.get(stream::LAST_SEQ)? == last;
+        if is_current && self::deleted(&row)? != deleted {
+            all.insert(name);
+        }
+    }
+    Ok((all, hidden))
+}
+
+/// How many messages between the first and the last one are missing. Each replica deletes the oldest
+/// ones by its own clock, so their number alone differs all the time.
+fn deleted(row: &Row<'_, Stream>) -> Result<u64, Hidden> {
+    let (first, last) = (row.get(stream::FIRST_SEQ)?, row.get(stream::LAST_SEQ)?);
+    Ok(last.saturating_add(1).saturating_sub(first).saturating_sub(row.get(stream::MESSAGES)?))
+}

@@ -1,0 +1,41 @@
+//! `JETSTREAM_018`: a mirror or a stream with sources hears nothing for longer than its owner allows.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::Stream;
+
+use crate::check::Check;
+use crate::jetstream::jetstream_015_mirror_silent::silent;
+use crate::jetstream::origin::{self, Known};
+use crate::kit::monitor::{self, Key, Watch, Watched};
+use crate::kit::{Judged, ON_STREAMS, Seen, scan};
+use crate::report::Severity;
+use crate::verdict::Judging;
+
+pub(super) static CHECK: Check = Check {
+    code: "JETSTREAM_018",
+    slug: "mirror-seen-critical",
+    title: "a mirror hears nothing for longer than its owner allows",
+    severity: Severity::Critical,
+    category: "Consistency",
+    scan: scan::<Watched<MirrorSeen>>(),
+    page: include_str!("jetstream_018_mirror_seen_critical.md"),
+    ..ON_STREAMS
+};
+
+struct MirrorSeen;
+
+impl Watch for MirrorSeen {
+    type Of = Stream;
+    type Past = Known;
+    const KEY: &'static Key = &monitor::SEEN;
+    const COLUMNS: &'static [&'static Declared] = origin::COLUMNS;
+
+    fn judge(
+        stream: &Seen<'_, Stream>,
+        limit_ns: u64,
+        known: &mut Known,
+        _: &Judging<'_>,
+    ) -> Judged {
+        silent(stream, known, (limit_ns, Severity::Critical))
+    }
+}

@@ -1,0 +1,41 @@
+//! `JETSTREAM_020`: a stream has more sources than its owner allows.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Stream, source, stream};
+
+use crate::check::Check;
+use crate::jetstream::count::differs;
+use crate::jetstream::origin::{listed, sources};
+use crate::kit::monitor::{self, Key, Watch, Watched};
+use crate::kit::{Judged, ON_STREAMS, Outcome, Seen, scan};
+use crate::report::Severity;
+use crate::verdict::Judging;
+
+pub(super) static CHECK: Check = Check {
+    code: "JETSTREAM_020",
+    slug: "max-sources",
+    title: "a stream has more sources than its owner allows",
+    severity: Severity::Critical,
+    category: "Health",
+    scan: scan::<Watched<MaxSources>>(),
+    page: include_str!("jetstream_020_max_sources.md"),
+    ..ON_STREAMS
+};
+
+struct MaxSources;
+
+impl Watch for MaxSources {
+    type Of = Stream;
+    type Past = ();
+    const KEY: &'static Key = &monitor::MAX_SOURCES;
+    const COLUMNS: &'static [&'static Declared] =
+        &[stream::METADATA.declared(), stream::SOURCES.declared(), source::NAME.declared()];
+
+    fn judge(stream: &Seen<'_, Stream>, limit: u64, (): &mut (), _: &Judging<'_>) -> Judged {
+        let sources = sources(&stream.row()?)?;
+        if sources.len() as u64 <= limit {
+            return Ok(Outcome::Ok);
+        }
+        listed(stream, &sources, differs("too many sources", sources.len() as u64, limit)).into()
+    }
+}

@@ -1,0 +1,52 @@
+//! `JETSTREAM_022`: a replica of a stream is further behind than its owner allows.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Peer, Stream, StreamPeer, stream};
+use serde_json::json;
+
+use crate::check::Check;
+use crate::jetstream::late::Late;
+use crate::kit::monitor::{self, Key, Watch, Watched};
+use crate::kit::{Judged, ON_STREAMS, Seen, scan};
+use crate::report::Severity;
+use crate::verdict::Judging;
+
+pub(super) static CHECK: Check = Check {
+    code: "JETSTREAM_022",
+    slug: "peer-lag-critical",
+    title: "a replica of a stream is further behind than its owner allows",
+    severity: Severity::Critical,
+    category: "Consistency",
+    scan: scan::<Watched<PeerLag>>(),
+    page: include_str!("jetstream_022_peer_lag_critical.md"),
+    ..ON_STREAMS
+};
+
+struct PeerLag;
+
+impl Watch for PeerLag {
+    type Of = Stream;
+    type Past = ();
+    const KEY: &'static Key = &monitor::PEER_LAG;
+    const COLUMNS: &'static [&'static Declared] =
+        &[stream::METADATA.declared(), StreamPeer::NAME.declared(), StreamPeer::LAG.declared()];
+
+    fn judge(stream: &Seen<'_, Stream>, most: u64, (): &mut (), _: &Judging<'_>) -> Judged {
+        let mut late = Vec::new();
+        for peer in stream.row()?.below::<StreamPeer>() {
+            let lag = peer.get(StreamPeer::LAG)?;
+            if lag > most {
+                let server = peer.get(StreamPeer::NAME)?;
+                late.push(Late {
+                    row: json!({ "server": server, "lag": lag, "allowed": most }),
+                    server,
+                    by: lag,
+                    words: format!("{lag} Raft entries behind"),
+                    facts: stream.facts(&peer, &[StreamPeer::LAG.declared()]),
+                });
+            }
+        }
+        let judged = Late::judge(late, stream, (Severity::Critical, "a replica too far behind"));
+        judged.map(|outcome| outcome.explained_by("JETSTREAM_001", stream.subject()))
+    }
+}

@@ -1,0 +1,205 @@
+//! Who answered in an epoch, by name: Raft groups know their members by names.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use nats_hindsight_model::View;
+use nats_hindsight_model::census::Census;
+use nats_hindsight_model::epoch::Leave;
+use nats_hindsight_model::events::{Events, Listening};
+use nats_hindsight_model::rows::tables::{JetStream, MetaPeer, jetstream};
+use nats_hindsight_model::version::generation;
+use smol_str::SmolStr;
+
+use super::hidden::Hidden;
+use super::member::{Member, SILENT_AFTER};
+use crate::report::Subject;
+use crate::settings::Threshold;
+use crate::verdict::{Judging, Reason};
+
+/// When a server is no longer young.
+pub(crate) static YOUNG: Threshold = Threshold::seconds(
+    "young",
+    60,
+    "what concerns only servers that started within this time is info: they are catching up",
+);
+
+/// Who answered in an epoch.
+#[derive(Default)]
+pub(crate) struct Attendance {
+    /// The process of each server that answered.
+    answered: BTreeMap<SmolStr, Process>,
+    /// Servers that others list as peers.
+    listed: BTreeSet<SmolStr>,
+    /// Clusters in which a server told its peers.
+    told: BTreeSet<SmolStr>,
+    /// The members of the meta group, as its leader sees them.
+    members: BTreeMap<SmolStr, Member>,
+    /// Ids of processes that announced that they leave.
+    farewells: BTreeSet<SmolStr>,
+    /// When the collector would have heard them.
+    pub(crate) listening: Option<Listening>,
+    /// Servers in lame duck mode.
+    lame_ducks: BTreeSet<SmolStr>,
+    /// Cluster of each known server.
+    clusters: BTreeMap<SmolStr, SmolStr>,
+}
+
+/// A process that answered.
+struct Process {
+    id: SmolStr,
+    version: Option<SmolStr>,
+    /// Its age in milliseconds.
+    age_ms: Option<i64>,
+}
+
+impl Attendance {
+    pub(super) fn of(view: &View<'_>) -> Self {
+        let census = view.census();
+        let events = Events::of(view);
+        let mut all = Self { listening: events.listening, ..Self::default() };
+        for (id, server) in &census.servers {
+            let version = server.version.as_ref().map(|version| version.value.clone());
+            let process = Process { id: id.clone(), version, age_ms: server.age_ms };
+            all.answered.insert(server.name.clone(), process);
+            let cluster = server.cluster.clone().unwrap_or_else(|| server.name.clone());
+            all.clusters.insert(server.name.clone(), cluster);
+        }
+        for (by, peers) in &census.routes {
+            all.listed.extend(peers.iter().map(|peer| peer.name.clone()));
+            let cluster = census.servers.get(by).and_then(|server| server.cluster.clone());
+            let Some(cluster) = cluster else { continue };
+            for peer in peers {
+                all.clusters.entry(peer.name.clone()).or_insert_with(|| cluster.clone());
+            }
+            all.told.insert(cluster);
+        }
+        for server in &census.expected.servers {
+            let cluster = server.cluster.clone().unwrap_or_else(|| server.name.clone());
+            all.clusters.entry(server.name.clone()).or_insert(cluster);
+        }
+        all.note_farewells(&census, &events);
+        all.note_members(view, &census);
+        all
+    }
+
+    /// Servers in lame duck mode answer no request from the first moment. They announce it, and their
+    /// peers go on listing them and stop counting them.
+    fn note_farewells(&mut self, census: &Census, events: &Events) {
+        let peers = || census.routes.values().flatten();
+        for (id, farewell) in &events.farewells {
+            self.farewells.insert(id.clone());
+            let name = || census.expected.server(id).map(|server| &server.name);
+            let name = peers().find(|peer| peer.id == *id).map(|peer| &peer.name).or_else(name);
+            self.lame_ducks.extend(name.filter(|_| farewell.leave == Leave::LameDuck).cloned());
+        }
+        let ids: Vec<SmolStr> = census.servers.keys().cloned().collect();
+        if census.count_no_others(&ids) {
+            let silent = self.listed.iter().filter(|name| !self.answered.contains_key(*name));
+            self.lame_ducks.extend(silent.cloned());
+        }
+    }
+
+    fn note_members(&mut self, view: &View<'_>, census: &Census) {
+        for (id, _, row) in view.rows::<JetStream>() {
+            let name = census.servers.get(id).map(|server| &server.name);
+            if name.is_some() && row.get(jetstream::META_LEADER).ok().as_ref() == name {
+                let members = row.below::<MetaPeer>().filter_map(|row| Member::of(&row).ok());
+                self.members.extend(members.map(|member| (member.name.clone(), member)));
+            }
+        }
+    }
+
+    /// Whether a server answered anything.
+    pub(crate) fn answered(&self, server: &str) -> bool {
+        self.answered.contains_key(server)
+    }
+
+    /// The id of the process that answered under a name.
+    pub(crate) fn process(&self, server: &str) -> Option<&SmolStr> {
+        self.answered.get(server).map(|process| &process.id)
+    }
+
+    /// Whether a process announced that it leaves.
+    pub(crate) fn said_farewell(&self, id: &str) -> bool {
+        self.farewells.contains(id)
+    }
+
+    /// Why nothing is known of what a server keeps.
+    pub(crate) fn hidden_by(&self, server: &str) -> Hidden {
+        Hidden { reason: Reason::ServerSilent, by: vec![self.seat(server)] }
+    }
+
+    /// Whether a server is gone. A reply that is missing does not prove it: the leader of the meta
+    /// group has to miss it as well, or all peers in its cluster, which may be known from earlier epochs.
+    pub(crate) fn is_gone(
+        &self,
+        server: &str,
+        cluster: Option<&SmolStr>,
+        at: &Judging<'_>,
+    ) -> bool {
+        let after_ms = at.settings.millis(&SILENT_AFTER);
+        let is_silent = |member: &Member| member.is_silent(false, || false, after_ms);
+        let is_unlisted = || {
+            let cluster = cluster.or_else(|| self.cluster(server));
+            let told = cluster.is_some_and(|cluster| self.told.contains(cluster));
+            told && !self.listed.contains(server)
+        };
+        !self.answered(server) && (self.members.get(server).is_some_and(is_silent) || is_unlisted())
+    }
+
+    /// The cluster of a server. One that nobody knows is in the only cluster that there is.
+    pub(crate) fn cluster(&self, server: &str) -> Option<&SmolStr> {
+        let only = || {
+            let first = self.clusters.values().next()?;
+            self.clusters.values().all(|cluster| cluster == first).then_some(first)
+        };
+        self.clusters.get(server).or_else(only)
+    }
+
+    /// The version of a server that answered.
+    pub(super) fn version(&self, server: &str) -> Option<&SmolStr> {
+        self.answered.get(server)?.version.as_ref()
+    }
+
+    /// Whether a server runs this release or a later one.
+    pub(crate) fn has_reached(&self, server: &str, release: (u64, u64, u64)) -> bool {
+        let version = self.answered.get(server).and_then(|process| process.version.as_ref());
+        version.is_some_and(|version| generation(&[release], version).is_some())
+    }
+
+    /// The age of a server's process in milliseconds.
+    pub(crate) fn age_ms(&self, server: &str) -> Option<i64> {
+        self.answered.get(server)?.age_ms
+    }
+
+    /// Whether a server started a moment ago.
+    pub(crate) fn is_young(&self, server: &str, at: &Judging<'_>) -> bool {
+        self.age_ms(server).is_some_and(|age| age < at.settings.millis(&YOUNG))
+    }
+
+    /// Whether any server started a moment ago. It may still recover what it keeps.
+    pub(super) fn any_young(&self, at: &Judging<'_>) -> bool {
+        self.answered.keys().any(|server| self.is_young(server, at))
+    }
+
+    /// The seats of all known servers, whether they answered or not.
+    pub(crate) fn seats(&self) -> impl Iterator<Item = Subject> {
+        self.clusters.keys().map(|name| self.seat(name))
+    }
+
+    /// The seat of a server.
+    pub(crate) fn seat(&self, server: &str) -> Subject {
+        let cluster = self.cluster(server).map_or(server, SmolStr::as_str);
+        crate::subjects::server(cluster, server)
+    }
+
+    /// All names of servers that anybody knows.
+    pub(super) fn names(&self) -> impl Iterator<Item = &SmolStr> {
+        self.clusters.keys()
+    }
+
+    /// Servers in lame duck mode.
+    pub(super) fn lame_ducks(&self) -> &BTreeSet<SmolStr> {
+        &self.lame_ducks
+    }
+}

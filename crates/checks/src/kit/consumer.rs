@@ -1,0 +1,190 @@
+//! Consumers, by the row of their leader. It is often another server than that of the stream.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use jiff::Timestamp;
+use nats_hindsight_model::View;
+use nats_hindsight_model::rows::tables::{Consumer, ConsumerPeer, Peer, Stream, consumer, stream};
+use nats_hindsight_model::rows::{Declared, Row};
+use nats_hindsight_snapshot::Endpoint;
+use smol_str::SmolStr;
+
+use super::attendance::Attendance;
+use super::entries::{Entity, Entries, Entry, Seen, ToldRow, cite};
+use super::group::Grouped;
+use super::hidden::Hidden;
+use super::identity::Identity;
+use super::stream::{Candidate, ON_STREAMS, silent, speaker};
+use crate::check::Check;
+use crate::report::Subject;
+use crate::verdict::{Fact, Reason};
+
+/// Most replicas that servers allow.
+const MAX_REPLICAS: usize = 5;
+
+/// What all checks on consumers declare.
+pub(crate) const ON_CONSUMERS: Check = Check { subject: "consumer, server", ..ON_STREAMS };
+
+impl<'a> Seen<'a, Consumer> {
+    /// The row of the leader of its stream.
+    pub(crate) fn stream(&self) -> Result<Row<'a, Stream>, Hidden> {
+        self.context().stream.as_ref().map_err(Hidden::clone).and_then(ToldRow::read)
+    }
+
+    /// Its stream.
+    pub(crate) fn stream_subject(&self) -> Option<Subject> {
+        stream_of(self.subject())
+    }
+
+    /// Cites the row of its stream.
+    pub(crate) fn stream_facts(&self, columns: &[&'static Declared]) -> Vec<Fact> {
+        let (Ok(row), Ok(told)) = (self.stream(), &self.context().stream) else {
+            return Vec::new();
+        };
+        cite(&row, (told, Endpoint::JSZ), columns).into_iter().map(|(_, fact)| fact).collect()
+    }
+}
+
+/// What is known of a consumer besides the row of its leader.
+pub(crate) struct OfStream {
+    /// The row of the leader of its stream.
+    stream: Result<ToldRow, Hidden>,
+    /// All members that any of its servers names, in order.
+    members: Vec<SmolStr>,
+    /// How many replicas it should have.
+    configured: u64,
+}
+
+/// The row of a replica: the name of its consumer, and the server that tells it.
+type Replica<'a> = (&'a SmolStr, ToldRow, Row<'a, Consumer>);
+
+impl Entity for Consumer {
+    type Context = OfStream;
+    const CAN_BE_DELETED: bool = true;
+
+    fn identity(seen: &Seen<'_, Self>) -> Option<Identity> {
+        let row = seen.row().ok()?;
+        Some(Identity::new(row.get(consumer::CREATED).ok()?, row.get(consumer::GROUP).ok()))
+    }
+
+    /// Nothing is delivered from a stream without quorum.
+    fn cause(subject: &Subject) -> Option<(&'static str, Subject)> {
+        Some(("JETSTREAM_008", stream_of(subject)?))
+    }
+
+    fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {
+        let streams: Arc<Entries<Stream>> = view.shared(|| Entries::of(view));
+        view.in_parts(streams.len(), &|part| entries(&streams, part, attendance))
+    }
+
+    fn entries_of_silent(view: &View<'_>) -> Vec<Entry<Self>> {
+        let entry = |subject: Subject| Entry {
+            subject: Arc::new(subject),
+            row: Err(Reason::ServerSilent.into()),
+            context: OfStream {
+                stream: Err(Reason::ServerSilent.into()),
+                members: Vec::new(),
+                configured: 0,
+            },
+        };
+        silent(view).into_iter().map(entry).collect()
+    }
+}
+
+impl Grouped for Consumer {
+    type Peer = ConsumerPeer;
+    const GROUP: &'static [&'static Declared] = &[
+        consumer::GROUP.declared(),
+        consumer::LEADER.declared(),
+        consumer::LEADER_SINCE.declared(),
+        ConsumerPeer::NAME.declared(),
+        ConsumerPeer::CURRENT.declared(),
+        ConsumerPeer::OFFLINE.declared(),
+        ConsumerPeer::ACTIVE.declared(),
+    ];
+
+    fn leader(seen: &Seen<'_, Self>) -> Result<(SmolStr, Option<Timestamp>), Hidden> {
+        let row = seen.row()?;
+        Ok((row.get(consumer::LEADER).unwrap_or_default(), row.get(consumer::LEADER_SINCE).ok()))
+    }
+    fn members(seen: &Seen<'_, Self>) -> Vec<SmolStr> {
+        seen.context().members.clone()
+    }
+    fn configured(seen: &Seen<'_, Self>) -> u64 {
+        seen.context().configured
+    }
+}
+
+/// The consumers of some streams.
+fn entries(
+    streams: &Entries<Stream>,
+    part: Range<usize>,
+    attendance: &Attendance,
+) -> Vec<Entry<Consumer>> {
+    let (mut all, mut replicas) = (Vec::with_capacity(part.len()), Vec::new());
+    for seen in streams.iter().take(part.end).skip(part.start) {
+        for ToldRow { row, server, bare } in &seen.context().told {
+            for row in row.row::<Stream>().into_iter().flat_map(|row| row.below::<Consumer>()) {
+                let Some(name) = row.text(consumer::NAME) else { continue };
+                let told = ToldRow { row: row.keep(), server: server.clone(), bare: *bare };
+                replicas.push((name, told, row));
+            }
+        }
+        replicas.sort_by_key(|(name, _, _)| *name);
+        let consumers = replicas.chunk_by(|one, next| one.0 == next.0);
+        all.extend(consumers.filter_map(|rows| entry(rows, &seen, attendance)));
+        replicas.clear();
+    }
+    all
+}
+
+fn entry(
+    rows: &[Replica<'_>],
+    stream: &Seen<'_, Stream>,
+    attendance: &Attendance,
+) -> Option<Entry<Consumer>> {
+    let configured = rows.iter().map(|(_, _, row)| configured(row)).max().unwrap_or(1);
+    let candidates = rows.iter().map(|(_, told, row)| {
+        let leader = row.text(consumer::LEADER);
+        // A server that has just restarted names itself until it has joined the group again.
+        let joined = configured < 2 || row.text(consumer::GROUP).is_some();
+        let since = row.cell(consumer::LEADER_SINCE.declared());
+        Candidate { told, leads: joined && leader == Some(&told.server), leader, since }
+    });
+    let candidates: Vec<Candidate<'_>> = candidates.collect();
+    let peers = rows.iter().flat_map(|(_, _, row)| row.below::<ConsumerPeer>());
+    let mut members: Vec<SmolStr> = rows.iter().map(|(_, told, _)| told.server.clone()).collect();
+    // Mostly the others name only those that tell of themselves.
+    let is_told =
+        |name: &SmolStr| rows.iter().take(MAX_REPLICAS).any(|(_, told, _)| told.server == *name);
+    let named = peers.filter_map(|row| row.text(ConsumerPeer::NAME));
+    members.extend(named.filter(|name| !is_told(name)).cloned());
+    members.sort();
+    members.dedup();
+    let row = speaker(&candidates, configured, attendance);
+    let context = OfStream { stream: stream.told().cloned(), members, configured };
+    Some(Entry { subject: Arc::new(subject(stream.subject(), rows.first()?.0)?), row, context })
+}
+
+/// How many replicas a consumer should have. It has as many as its stream unless it says otherwise.
+fn configured(row: &Row<'_, Consumer>) -> u64 {
+    let own = row.get(consumer::REPLICAS).ok().filter(|replicas| *replicas > 0);
+    own.or_else(|| row.above::<Stream>().get(stream::REPLICAS).ok()).unwrap_or(1)
+}
+
+fn subject(stream: &Subject, consumer: &SmolStr) -> Option<Subject> {
+    let Subject::Stream { account, account_id, domain, cluster, stream } = stream.clone() else {
+        return None;
+    };
+    let consumer = consumer.clone();
+    Some(Subject::Consumer { account, account_id, domain, cluster, stream, consumer })
+}
+
+fn stream_of(consumer: &Subject) -> Option<Subject> {
+    let Subject::Consumer { account, account_id, domain, cluster, stream, .. } = consumer.clone()
+    else {
+        return None;
+    };
+    Some(Subject::Stream { account, account_id, domain, cluster, stream })
+}

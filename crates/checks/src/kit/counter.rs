@@ -1,0 +1,116 @@
+//! Numbers that grow until the process ends.
+
+use jiff::Timestamp;
+
+use super::{Bad, Hidden};
+use crate::settings::Threshold;
+use crate::verdict::{Judging, Reason, millis_between};
+
+/// How often something has to have happened to be told in the first epoch.
+pub(crate) static PER_HOUR: Threshold = Threshold::count(
+    "per_hour",
+    1,
+    "no epoch before shows what is new: so many per hour since the start of the process are info",
+);
+
+const HOUR_MS: i64 = 3_600_000;
+
+/// A counter of a process in the last epoch that had it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Counter(Option<(u64, Timestamp)>);
+
+/// How often something happened that should not.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Trouble {
+    /// How often.
+    pub(crate) count: u64,
+    /// Whether that is since the start of the process, because there is no epoch before.
+    since_start: bool,
+}
+
+impl Counter {
+    /// How much is new since the epoch before. All that another process counted is new.
+    pub(crate) fn growth(&mut self, count: u64, process_start: Timestamp) -> Result<u64, Hidden> {
+        match self.0.replace((count, process_start)) {
+            None => Err(Reason::FirstEpoch.into()),
+            Some((before, start)) if start == process_start => Ok(count.saturating_sub(before)),
+            Some(_) => Ok(count),
+        }
+    }
+
+    /// The same of a counter of trouble: `None` if less than `least` is new. In the first epoch an old
+    /// process that counted much is in trouble as well.
+    pub(crate) fn trouble(
+        &mut self,
+        count: u64,
+        process_start: Timestamp,
+        least: u64,
+        at: &Judging<'_>,
+    ) -> Result<Option<Trouble>, Hidden> {
+        let least = least.max(1);
+        match self.growth(count, process_start) {
+            Ok(new) => Ok((new >= least).then_some(Trouble { count: new, since_start: false })),
+            // So few are not enough, whenever they happened.
+            Err(_) if count < least => Ok(None),
+            Err(hidden) => {
+                let age_ms = millis_between(process_start, at.context.time);
+                let often = is_often(count, at.settings.count(&PER_HOUR), age_ms);
+                often.then_some(Some(Trouble { count, since_start: true })).ok_or(hidden)
+            }
+        }
+    }
+}
+
+fn is_often(count: u64, per_hour: u64, age_ms: i64) -> bool {
+    let expected = i128::from(per_hour) * i128::from(age_ms);
+    age_ms >= HOUR_MS && i128::from(count) * i128::from(HOUR_MS) >= expected
+}
+
+impl Trouble {
+    /// What happened on two servers.
+    pub(crate) fn and(self, other: Self) -> Self {
+        Self {
+            count: self.count.saturating_add(other.count),
+            since_start: self.since_start && other.since_start,
+        }
+    }
+
+    /// `7 since the epoch before`.
+    pub(crate) fn in_words(self) -> String {
+        let since = if self.since_start { "its start" } else { "the epoch before" };
+        format!("{} since {since}", self.count)
+    }
+
+    /// Adds the number to the finding. Nobody knows when it happened if that is since the start, so
+    /// the finding is info then.
+    pub(crate) fn count_in(self, bad: Bad) -> Bad {
+        if self.since_start {
+            return bad.detail("since_start", self.count).kind("since_start").milder();
+        }
+        bad.detail("new", self.count)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use jiff::Timestamp;
+
+    use super::{Counter, HOUR_MS, is_often};
+
+    #[test]
+    fn a_restart_hides_nothing() {
+        let (old, new) = (Timestamp::UNIX_EPOCH, Timestamp::MAX);
+        let mut counter = Counter::default();
+        assert!(counter.growth(5, old).is_err());
+        assert_eq!(counter.growth(7, old).unwrap(), 2);
+        assert_eq!(counter.growth(3, new).unwrap(), 3);
+    }
+
+    #[test]
+    fn a_process_has_to_be_an_hour_old_to_be_judged_by_its_average() {
+        assert!(is_often(1, 1, HOUR_MS));
+        assert!(!is_often(100, 1, HOUR_MS - 1));
+        assert!(is_often(48, 2, 24 * HOUR_MS));
+        assert!(!is_often(47, 2, 24 * HOUR_MS));
+    }
+}

@@ -1,0 +1,115 @@
+//! Raft groups: which members are silent, and whether enough are left to decide.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use nats_hindsight_model::order::Order as _;
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::Peer;
+use smol_str::SmolStr;
+
+use super::attendance::Attendance;
+use super::entries::{Entity, Seen};
+use super::hidden::Hidden;
+use super::member::{Member, SILENT_AFTER};
+use crate::verdict::{Fact, Judging, Reason};
+
+/// A subject that is kept by a Raft group.
+pub(crate) trait Grouped: Entity {
+    /// The table of its members.
+    type Peer: Peer;
+    /// The columns that tell of the group.
+    const GROUP: &'static [&'static Declared];
+    /// What a member is called, and how it stands to its server.
+    const MEMBER: [&'static str; 2] = ["replica", "on "];
+    /// Name of the leader, and since when it leads if that is told.
+    fn leader(seen: &Seen<'_, Self>) -> Result<(SmolStr, Option<Timestamp>), Hidden>;
+    /// The members that any server names.
+    fn members(seen: &Seen<'_, Self>) -> Vec<SmolStr>;
+    /// How many members the group should have.
+    fn configured(seen: &Seen<'_, Self>) -> u64;
+    /// How many members count for the quorum, whether anybody has ever seen them or not, and how many have
+    /// to agree. Servers tell it of the meta group only.
+    fn told(_: &Seen<'_, Self>) -> (Option<u64>, Option<u64>) {
+        (None, None)
+    }
+    /// Whether its members tell that it never had a leader.
+    fn is_new(_: &Seen<'_, Self>) -> bool {
+        false
+    }
+}
+
+/// A group as its leader sees it.
+pub(crate) struct Group {
+    /// How many members it has, the leader included.
+    pub(crate) size: u64,
+    /// How many members have to agree.
+    pub(crate) needed: u64,
+    /// How many members the leader hears, itself included.
+    pub(crate) heard: u64,
+    /// The members that the leader does not hear.
+    pub(crate) silent: Vec<Silent>,
+    /// Evidence for these.
+    pub(crate) facts: Vec<Fact>,
+}
+
+/// A member that the leader does not hear.
+pub(crate) struct Silent {
+    pub(crate) name: SmolStr,
+    /// For how long at least.
+    pub(crate) for_ms: i64,
+}
+
+impl Group {
+    /// The group in the row of its leader, who has led for at least `leads_ms`.
+    pub(super) fn of<T: Grouped<Peer = P>, P: Peer>(
+        seen: &Seen<'_, T>,
+        leads_ms: i64,
+        at: &Judging<'_>,
+    ) -> Result<Self, Hidden> {
+        let after_ms = at.settings.millis(&SILENT_AFTER);
+        let (mut listed, mut heard) = (0, 1);
+        let (mut silent, mut facts) = (Vec::new(), Vec::new());
+        for row in seen.row()?.below::<P>() {
+            let member = Member::of(&row)?;
+            let answered = || seen.attendance().answered(&seen.name_of(&member.name));
+            listed += 1;
+            if !member.is_silent(leads_ms >= after_ms, answered, after_ms) {
+                heard += 1;
+                continue;
+            }
+            let columns = [P::CURRENT.declared(), P::OFFLINE.declared(), P::ACTIVE.declared()];
+            facts.extend(seen.facts(&row, &columns));
+            silent.push(Silent {
+                name: seen.name_of(&member.name),
+                for_ms: member.silent_ms(leads_ms),
+            });
+        }
+        if listed == 0 && T::configured(seen) > 1 {
+            return Err(Reason::FieldUnseen.into());
+        }
+        silent.order_by(|a, b| a.name.cmp(&b.name));
+        let (told, needed) = T::told(seen);
+        let size = told.unwrap_or(0).max(listed + 1);
+        Ok(Self { size, needed: needed.unwrap_or(size / 2 + 1), heard, silent, facts })
+    }
+
+    /// The names of the members that the leader does not hear.
+    pub(crate) fn names(&self) -> Vec<SmolStr> {
+        self.silent.iter().map(|silent| silent.name.clone()).collect()
+    }
+}
+
+/// Why a group without a leader that answers cannot be judged: the named leader did not tell its row,
+/// or none is named.
+pub(super) fn without_leader<'a>(
+    named: impl IntoIterator<Item = &'a SmolStr>,
+    attendance: &Attendance,
+) -> Hidden {
+    let named: BTreeSet<&SmolStr> = named.into_iter().collect();
+    if named.is_empty() {
+        return Reason::Electing.into();
+    }
+    let by = named.into_iter().map(|name| attendance.seat(name)).collect();
+    Hidden { reason: Reason::ServerSilent, by }
+}

@@ -1,0 +1,37 @@
+//! Why a subject cannot be judged.
+
+use nats_hindsight_model::rows::Missing;
+
+use crate::report::Subject;
+use crate::verdict::Reason;
+
+/// Why a subject cannot be judged, and who hides the answer.
+#[derive(Clone, Debug)]
+pub(crate) struct Hidden {
+    pub(super) reason: Reason,
+    pub(super) by: Vec<Subject>,
+}
+
+impl Hidden {
+    /// Who hides the answer.
+    pub(crate) fn by(&self) -> &[Subject] {
+        &self.by
+    }
+
+    /// The same, hidden by another subject.
+    pub(crate) fn behind(self, other: &Subject) -> Self {
+        Self { by: vec![other.clone()], ..self }
+    }
+}
+
+impl From<Reason> for Hidden {
+    fn from(reason: Reason) -> Self {
+        Self { reason, by: Vec::new() }
+    }
+}
+
+impl From<Missing> for Hidden {
+    fn from(_: Missing) -> Self {
+        Reason::FieldUnseen.into()
+    }
+}

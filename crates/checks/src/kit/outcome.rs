@@ -1,0 +1,125 @@
+//! What a check says of a row.
+
+use std::collections::BTreeSet;
+
+use nats_hindsight_model::order::IntoMap as _;
+use nats_hindsight_model::rows::Declared;
+use serde_json::{Map, Value};
+
+use super::hidden::Hidden;
+use crate::report::{Severity, Subject};
+use crate::verdict::{Claim, Fact, FindingDraft};
+
+/// The verdict on a row, or why there is none.
+pub(crate) type Judged = Result<Outcome, Hidden>;
+
+/// The verdict on a row.
+pub(crate) enum Outcome {
+    Ok,
+    /// The check does not apply to this subject.
+    NotApplicable,
+    /// The subject does not exist any more.
+    Ended(&'static str),
+    Bad(Box<Bad>),
+}
+
+impl Outcome {
+    /// Names the finding that explains it, if it is one.
+    pub(crate) fn explained_by(self, code: &'static str, subject: &Subject) -> Self {
+        match self {
+            Self::Bad(bad) => Self::Bad(Box::new(bad.explained_by(Some((code, subject.clone()))))),
+            other => other,
+        }
+    }
+}
+
+/// Something is wrong with a subject.
+pub(crate) struct Bad {
+    severity: Severity,
+    claim: Claim,
+    summary: String,
+    kind: Option<&'static str>,
+    details: Map<String, Value>,
+    /// The columns that are evidence; all that the check reads if it does not choose.
+    pub(super) columns: Option<Vec<&'static Declared>>,
+    facts: Vec<Fact>,
+}
+
+impl Bad {
+    /// What is wrong, and one sentence that may say more than the claim.
+    pub(crate) fn new(severity: Severity, claim: Claim, summary: impl Into<String>) -> Self {
+        Self {
+            severity,
+            claim,
+            summary: summary.into(),
+            kind: None,
+            details: Map::new(),
+            columns: None,
+            facts: Vec::new(),
+        }
+    }
+
+    /// A word for what it is. The report shows when it changes.
+    pub(crate) fn kind(self, kind: &'static str) -> Self {
+        Self { kind: Some(kind), ..self }
+    }
+
+    /// Names the finding that explains it, if there may be one.
+    pub(crate) fn explained_by(self, cause: Option<(&'static str, Subject)>) -> Self {
+        match cause {
+            Some((code, subject)) => Self { claim: self.claim.explained_by(code, subject), ..self },
+            None => self,
+        }
+    }
+
+    /// Says something else of the subject.
+    pub(crate) fn claim(self, claim: Claim) -> Self {
+        Self { claim, ..self }
+    }
+
+    /// Lowers the severity to info.
+    pub(crate) fn milder(self) -> Self {
+        Self { severity: Severity::Info, ..self }
+    }
+
+    /// Adds a detail.
+    pub(crate) fn detail(mut self, name: &str, value: impl Into<Value>) -> Self {
+        self.details.insert(name.to_owned(), value.into());
+        self
+    }
+
+    /// Cites these columns only.
+    pub(crate) fn columns(self, columns: Vec<&'static Declared>) -> Self {
+        Self { columns: Some(columns), ..self }
+    }
+
+    /// Adds evidence from other rows.
+    pub(crate) fn facts(mut self, facts: impl IntoIterator<Item = Fact>) -> Self {
+        self.facts.extend(facts);
+        self
+    }
+
+    /// The finding. The values that were told are its details and its evidence.
+    pub(super) fn draft(self, told: Vec<(&'static Declared, Fact)>) -> FindingDraft {
+        let values = told.iter();
+        let values = values.map(|(column, fact)| (column.name.to_lowercase(), fact.value.clone()));
+        let mut details: Map<String, Value> = values.collect();
+        details.extend(self.details);
+        details.extend(self.kind.map(|kind| ("kind".to_owned(), kind.into())));
+        FindingDraft {
+            severity: self.severity,
+            claim: self.claim,
+            summary: self.summary,
+            key_fields: self.kind.map(|kind| ("kind", kind.into())).into_iter().into_map(),
+            details: Value::Object(details),
+            evidence: told.into_iter().map(|(_, fact)| fact).chain(self.facts).collect(),
+            members: BTreeSet::new(),
+        }
+    }
+}
+
+impl From<Bad> for Judged {
+    fn from(bad: Bad) -> Self {
+        Ok(Outcome::Bad(Box::new(bad)))
+    }
+}

@@ -1,0 +1,296 @@
+//! The two questions about every Raft group: is a member silent, and are enough left to decide?
+
+use jiff::{SignedDuration, Timestamp};
+use serde_json::{Value, json};
+use smol_str::SmolStr;
+
+use super::attendance::Attendance;
+use super::entries::{Entries, Seen};
+use super::group::{Group, Grouped, Silent};
+use super::hidden::Hidden;
+use super::{Bad, Judged, Outcome};
+use crate::report::{Severity, Subject, rfc3339};
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+
+/// Elections take up to ten seconds. A group that has no leader for longer is in trouble.
+const ELECTION_MS: i64 = 20_000;
+
+/// A gateway that was never reached counts for the quorum of the meta group, as does a peer that was left
+/// behind.
+const FIND_UNSEEN: &str = "check that all gateways of the configuration connect";
+
+/// The checks that tell why a server that answers keeps nothing any more: its disk or memory is full, or its
+/// JetStream stopped.
+const STOPPED: &[&str] = &["JETSTREAM_016", "JETSTREAM_007", "SERVER_014"];
+
+/// What is remembered of a group.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Lead {
+    leader: SmolStr,
+    /// The first epoch in which it led.
+    since: Option<Timestamp>,
+    /// The first epoch without a leader.
+    leaderless: Option<Timestamp>,
+    members: Vec<SmolStr>,
+}
+
+impl Lead {
+    /// For how long the leader has led at least.
+    fn leads_ms(&mut self, (leader, told): (SmolStr, Option<Timestamp>), now: Timestamp) -> i64 {
+        if self.leader != leader {
+            (self.leader, self.since) = (leader, Some(now));
+        }
+        self.leaderless = None;
+        let since = told.or(self.since).unwrap_or(now);
+        millis_between(since, now)
+    }
+
+    /// The group as its leader sees it.
+    pub(crate) fn group<T: Grouped>(
+        &mut self,
+        seen: &Seen<'_, T>,
+        at: &Judging<'_>,
+    ) -> Result<Group, Hidden> {
+        let leads_ms = self.leads_ms(T::leader(seen)?, at.context.time);
+        Group::of::<T, T::Peer>(seen, leads_ms, at)
+    }
+
+    /// Judges a group that could decide and has no leader. That is an election, unless it lasts.
+    fn without_leader(
+        &mut self,
+        hidden: Hidden,
+        (step, summary): (Phrase, String),
+        at: &Judging<'_>,
+    ) -> Result<Bad, Hidden> {
+        if hidden.reason != Reason::Electing {
+            return Err(hidden);
+        }
+        let since = *self.leaderless.get_or_insert(at.context.time);
+        if millis_between(since, at.context.time) < ELECTION_MS {
+            return Err(hidden);
+        }
+        let claim = Claim::new(Verb::HAVE, "no leader", step)
+            .concluded("several epochs show members and no leader");
+        Ok(Bad::new(Severity::Critical, claim, summary).kind("leaderless"))
+    }
+}
+
+/// Why a group has no leader although enough members are left: what to do first, and a summary. `unseen`
+/// members count that nobody has ever seen.
+fn why_leaderless(is_new: bool, size: u64, gone: &[Silent], unseen: u64) -> (Phrase, String) {
+    let names: Vec<&str> = gone.iter().map(|silent| silent.name.as_str()).collect();
+    // A server with an empty log leads only if all vote for it (`runAsCandidate` in `raft.go`).
+    if is_new && (unseen > 0 || !names.is_empty()) {
+        let step = match names.len() {
+            0 => Phrase::from("start every server that the configured routes and gateways name"),
+            _ => Phrase::from("start ").names(&names),
+        };
+        return (step, format!("it never had one: the first leader needs the votes of all {size}"));
+    }
+    if unseen > 0 {
+        let summary = format!("none leads; {unseen} members count that nobody has ever seen");
+        return (FIND_UNSEEN.into(), summary);
+    }
+    let step = "look at the logs of its servers for why they do not elect a leader";
+    (step.into(), "its members answer and none of them leads".to_owned())
+}
+
+/// Judges whether a member is silent while the others go on.
+pub(crate) fn silent_member<T: Grouped>(
+    seen: &Seen<'_, T>,
+    lead: &mut Lead,
+    at: &Judging<'_>,
+) -> Judged {
+    let group = lead.group(seen, at)?;
+    if group.size < 2 {
+        return Ok(Outcome::NotApplicable);
+    }
+    if group.silent.is_empty() {
+        return Ok(Outcome::Ok);
+    }
+    silence(group, seen, at).into()
+}
+
+/// The finding that the leader does not hear some members.
+pub(crate) fn silence<T: Grouped>(group: Group, seen: &Seen<'_, T>, at: &Judging<'_>) -> Bad {
+    let names = group.names();
+    let passing = names.iter().all(|name| seen.is_excused(name, at));
+    let severity = if passing { Severity::Info } else { Severity::Warning };
+    let spare = group.heard.saturating_sub(group.needed);
+    let [member, on] = T::MEMBER;
+    let what = match names.len() {
+        1 => format!("a silent {member}"),
+        _ => format!("silent {member}s"),
+    };
+    let step = bring_back(&names, seen.attendance());
+    let claim = Claim::new(Verb::HAVE, what, step).detail(Phrase::from(on).names(&names));
+    let summary = format!(
+        "the leader does not hear {}; it stands {spare} more such losses",
+        names.join(", ")
+    );
+    Bad::new(severity, explained(claim, seen, &names), summary)
+        .columns(Vec::new())
+        .detail("silent", details(&group.silent, at))
+        .detail("spare", spare)
+        .facts(group.facts)
+}
+
+/// Names what explains that members are silent or behind. A lost server does. Where nothing shows that it
+/// is lost, its silence in the meta group does.
+pub(crate) fn explained<T: Grouped>(
+    claim: Claim,
+    seen: &Seen<'_, T>,
+    servers: &[SmolStr],
+) -> Claim {
+    let attendance = seen.attendance();
+    let answered = servers.iter().filter(|name| attendance.answered(name)).count();
+    // Members that are silent for different reasons have no common cause.
+    if answered == servers.len() && answered > 0 {
+        return stopped_explains(claim, servers, attendance);
+    } else if answered > 0 {
+        return claim;
+    }
+    let lost = servers.iter().map(|name| attendance.seat(name));
+    let claim = claim.explained_by_any("HINT_001", lost);
+    match &**seen.subject() {
+        Subject::Stream { domain, .. } | Subject::Consumer { domain, .. } => {
+            claim.explained_by("META_001", Subject::MetaGroup { domain: domain.clone() })
+        }
+        _ => claim,
+    }
+}
+
+/// Names what explains that servers keep nothing any more although they answer.
+fn stopped_explains(claim: Claim, servers: &[SmolStr], attendance: &Attendance) -> Claim {
+    let answering = servers.iter().filter(|name| attendance.answered(name));
+    let seats = answering.map(|name| attendance.seat(name));
+    STOPPED.iter().fold(claim, |claim, code| claim.explained_by_any(code, seats.clone()))
+}
+
+/// Judges whether enough members are left to decide. Lost quorum is the outage itself, whatever
+/// caused it.
+pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judging<'_>) -> Judged {
+    let named = T::members(seen).into_iter().map(|name| seen.name_of(&name));
+    let hidden = match lead.group(seen, at) {
+        Ok(group) => {
+            lead.members = named.collect();
+            if group.heard >= group.needed {
+                return Ok(Outcome::Ok);
+            }
+            let counts = (group.heard, group.size, group.needed);
+            let bad = lost(&group.silent, counts, seen.attendance(), at);
+            return bad.facts(group.facts).into();
+        }
+        Err(hidden) => hidden,
+    };
+    // Without a leader, servers may name nobody but themselves.
+    lead.members.extend(named);
+    lead.members.sort();
+    lead.members.dedup();
+    let known = lead.members.len() as u64;
+    let (told, needed) = T::told(seen);
+    let size = told.unwrap_or_else(|| T::configured(seen)).max(known);
+    let gone = gone((seen.subject(), &lead.members), seen.attendance(), at);
+    let needed = needed.unwrap_or(size / 2 + 1);
+    // Those that nobody has ever seen may be out of sight of this recording.
+    if size.saturating_sub(gone.len() as u64) < needed {
+        let counts = (known - gone.len() as u64, size, needed);
+        return lost(&gone, counts, seen.attendance(), at).into();
+    }
+    let (unseen, is_new) = (size - known, T::is_new(seen));
+    let bad = lead.without_leader(hidden, why_leaderless(is_new, size, &gone, unseen), at)?;
+    bad.detail("never_seen", unseen).into()
+}
+
+/// Judges a group of which no server tells any more.
+pub(crate) fn lost_quorum<T: Grouped>(
+    (subject, entries): (&Subject, &Entries<T>),
+    lead: &Lead,
+    at: &Judging<'_>,
+) -> Judged {
+    let attendance = &entries.attendance;
+    let gone = gone((subject, &lead.members), attendance, at);
+    let (size, members) = (lead.members.len() as u64, &lead.members);
+    let (alive, needed) = (size.saturating_sub(gone.len() as u64), size / 2 + 1);
+    if alive < needed && size > 0 {
+        return lost(&gone, (alive, size, needed), attendance, at).into();
+    }
+    let by: Vec<Subject> = members
+        .iter()
+        .filter(|name| !attendance.answered(name))
+        .map(|name| attendance.seat(name))
+        .collect();
+    if by.is_empty() && !entries.incomplete {
+        return Ok(Outcome::Ended("all its servers answer, and none has it any more"));
+    }
+    Err(Hidden { reason: Reason::ServerSilent, by })
+}
+
+/// The members of a group whose servers are gone. For how long is not known.
+fn gone(
+    (group, members): (&Subject, &[SmolStr]),
+    attendance: &Attendance,
+    at: &Judging<'_>,
+) -> Vec<Silent> {
+    // Members of the meta group can be in several clusters.
+    let cluster = match group {
+        Subject::Stream { cluster, .. } | Subject::Consumer { cluster, .. } => Some(cluster),
+        _ => None,
+    };
+    let cluster = cluster.filter(|cluster| !cluster.is_empty());
+    let gone = members.iter().filter(|name| attendance.is_gone(name, cluster, at));
+    gone.map(|name| Silent { name: name.clone(), for_ms: 0 }).collect()
+}
+
+/// What to do first for members that are silent.
+fn bring_back(names: &[SmolStr], attendance: &Attendance) -> Phrase {
+    if names.is_empty() {
+        FIND_UNSEEN.into()
+    } else if names.iter().all(|name| attendance.answered(name)) {
+        Phrase::from("look at the disk and the log of ").names(names)
+    } else {
+        Phrase::from("bring ").names(names).text(" back")
+    }
+}
+
+/// The finding that too few members are heard. Lost servers do not explain it, because it is the outage itself.
+/// Full ones do: they answer, and nobody would look for them.
+fn lost(
+    silent: &[Silent],
+    (heard, size, needed): (u64, u64, u64),
+    attendance: &Attendance,
+    at: &Judging<'_>,
+) -> Bad {
+    let names: Vec<SmolStr> = silent.iter().map(|silent| silent.name.clone()).collect();
+    let never_seen = size.saturating_sub(heard).saturating_sub(names.len() as u64);
+    let claim = Claim::new(Verb::HAVE, "lost quorum", bring_back(&names, attendance))
+        .detail(format!("{heard} of {size} answer"))
+        .concluded("the others do not hear the missing members");
+    let claim = stopped_explains(claim, &names, attendance);
+    let missing = match names.len() {
+        0 => String::new(),
+        _ => format!("; missing: {}", names.join(", ")),
+    };
+    let unseen = match never_seen {
+        0 => String::new(),
+        _ => format!("; {never_seen} count that nobody has ever seen"),
+    };
+    let summary = format!("{heard} of {size} members answer, {needed} have to{missing}{unseen}");
+    Bad::new(Severity::Critical, claim, summary)
+        .columns(Vec::new())
+        .kind("lost")
+        .detail("silent", details(silent, at))
+        .detail("size", size)
+        .detail("needed", needed)
+        .detail("never_seen", never_seen)
+}
+
+/// Silent members as details: their servers, and since when at the latest if that is known.
+fn details(silent: &[Silent], at: &Judging<'_>) -> Vec<Value> {
+    let since = |for_ms: i64| {
+        let since = at.context.time.checked_sub(SignedDuration::from_millis(for_ms));
+        since.ok().filter(|_| for_ms > 0).map(rfc3339)
+    };
+    let row = |silent: &Silent| json!({ "server": silent.name, "since": since(silent.for_ms) });
+    silent.iter().map(row).collect()
+}

@@ -1,0 +1,249 @@
+//! Servers, by their rows of VARZ.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use nats_hindsight_model::View;
+use nats_hindsight_model::census::Census;
+use nats_hindsight_model::epoch::{AccountzRecord, ToldReply};
+use nats_hindsight_model::order::IntoMap as _;
+use nats_hindsight_model::rows::tables::{
+    ClosedPage, ConnectionPage, Gateways, Health, JetStream, Server,
+};
+use nats_hindsight_model::rows::{Column, Declared, Row, Table};
+use nats_hindsight_snapshot::Endpoint;
+use smol_str::SmolStr;
+
+use super::attendance::Attendance;
+use super::entries::{Entity, Entry, Seen, ToldRow, cite};
+use super::hidden::Hidden;
+use crate::check::{Check, Scan};
+use crate::report::{Severity, Subject};
+use crate::subjects::{PRESENCE, seat_of, silent_servers, unheard};
+use crate::verdict::{Claim, Fact, Phrase, Reason, Verb};
+
+/// What all checks on servers declare.
+pub(crate) const ON_SERVERS: Check = Check {
+    code: "",
+    slug: "",
+    title: "",
+    severity: Severity::Warning,
+    category: "",
+    subject: "server",
+    required: &[&[Endpoint::VARZ]],
+    enriching: PRESENCE,
+    thresholds: &[],
+    scan: Scan::Epoch(|_, _| ()),
+    page: "",
+};
+
+/// What checks declare that only need what a server uses and counts: STATSZ has that, too.
+pub(crate) const ON_SERVER_LOAD: Check =
+    Check { required: &[&[Endpoint::VARZ, Endpoint::STATSZ]], ..ON_SERVERS };
+
+/// What all checks on the health of servers declare.
+pub(crate) const ON_HEALTH: Check = Check { required: &[&[Endpoint::HEALTHZ]], ..ON_SERVERS };
+
+/// What is known of a server besides its row.
+#[derive(Default)]
+pub(crate) struct Process {
+    /// Id of the process.
+    pub(crate) id: SmolStr,
+    /// Version.
+    pub(crate) version: Option<SmolStr>,
+    /// Its age in milliseconds.
+    pub(crate) age_ms: Option<i64>,
+    /// Its cluster; empty if it is in none.
+    pub(crate) cluster: SmolStr,
+    /// Its JetStream domain; empty if it has none.
+    pub(crate) domain: SmolStr,
+    /// The same row from STATSZ. It has no settings.
+    statsz: Option<ToldRow>,
+    /// The pages of its open connections.
+    pub(crate) open: Vec<ToldRow>,
+    /// The pages of the connections that ended.
+    pub(crate) closed: Vec<ToldRow>,
+    /// Its links to other clusters.
+    pub(crate) gateways: Option<ToldRow>,
+    /// The accounts that it knows.
+    pub(crate) accounts: Option<Arc<AccountzRecord>>,
+    /// Whether any server listed its accounts.
+    pub(crate) accounts_asked: bool,
+    /// What it tells of JetStream.
+    jetstream: Option<ToldRow>,
+}
+
+impl<'a, T: Entity<Context = Process>> Seen<'a, T> {
+    /// Whether the server answered anything.
+    pub(crate) fn answered(&self) -> bool {
+        !self.context().id.is_empty()
+    }
+
+    /// Name of the server, or what stands for it.
+    pub(crate) fn name(&self) -> &'a SmolStr {
+        static NONE: SmolStr = SmolStr::new_static("");
+        if let Subject::Server { server, .. } = &**self.subject() { server } else { &NONE }
+    }
+
+    /// Names what explains a state that passes: a restart or an upgrade of the server.
+    pub(crate) fn restart_explains(&self, claim: Claim) -> Claim {
+        let cluster = Subject::Cluster { cluster: self.context().cluster.clone() };
+        claim
+            .explained_by("SERVER_008", Subject::clone(self.subject()))
+            .explained_by("SERVER_002", cluster)
+    }
+
+    /// Claims trouble with the links to other servers. One of them was lost, or two do not reach each other:
+    /// counters do not tell which server it was.
+    pub(crate) fn trouble_with_links(&self, what: &str, detail: String) -> Claim {
+        let step =
+            Phrase::from("check the network between ").subject().text(" and the other servers");
+        let claim = Claim::new(Verb::HAVE, what, step).detail(detail);
+        let others = self.attendance().seats().filter(|seat| *seat != **self.subject());
+        let cluster = Subject::Cluster { cluster: self.context().cluster.clone() };
+        claim.explained_by_any("HINT_001", others).explained_by("CLUSTER_005", cluster)
+    }
+
+    /// Cites what its row has in some columns.
+    pub(crate) fn told_facts(&self, columns: &[&'static Declared]) -> Vec<Fact> {
+        self.cite(columns).into_iter().map(|(_, fact)| fact).collect()
+    }
+}
+
+impl<'a> Seen<'a, Server> {
+    /// What servers count since 2.12; `None` of an older one.
+    pub(crate) fn since_2_12(&self, column: Column<Server, u64>) -> Result<Option<u64>, Hidden> {
+        match self.row()?.get(column) {
+            Ok(count) => Ok(Some(count)),
+            Err(_) if self.context().version.is_none() => Err(Reason::VersionUnseen.into()),
+            Err(missing) if self.attendance().has_reached(self.name(), (2, 12, 0)) => {
+                Err(missing.into())
+            }
+            Err(_) => Ok(None),
+        }
+    }
+
+    /// What the same server tells of its JetStream.
+    pub(crate) fn jetstream(&self) -> Result<Row<'a, JetStream>, Hidden> {
+        let told = self.context().jetstream.as_ref();
+        told.map_or(Err(Reason::ServerSilent.into()), ToldRow::read)
+    }
+
+    /// Cites what it tells of its JetStream.
+    pub(crate) fn facts_of_jetstream(&self, columns: &[&'static Declared]) -> Vec<Fact> {
+        let row = self.jetstream().ok().zip(self.context().jetstream.as_ref());
+        let facts = row.map(|(row, told)| cite(&row, (told, Endpoint::JSZ), columns));
+        facts.into_iter().flatten().map(|(_, fact)| fact).collect()
+    }
+
+    /// The same row from STATSZ.
+    pub(crate) fn statsz(&self) -> Option<Row<'a, Server>> {
+        self.context().statsz.as_ref()?.read().ok()
+    }
+
+    /// Cites what STATSZ has in some columns.
+    pub(crate) fn facts_of_statsz(&self, columns: &[&'static Declared]) -> Vec<Fact> {
+        let row = self.statsz().zip(self.context().statsz.as_ref());
+        let facts = row.map(|(row, told)| cite(&row, (told, Endpoint::STATSZ), columns));
+        facts.into_iter().flatten().map(|(_, fact)| fact).collect()
+    }
+
+    /// The sum of some columns.
+    pub(crate) fn sum(&self, columns: &[Column<Server, u64>]) -> Result<u64, Hidden> {
+        let row = self.row()?;
+        columns.iter().try_fold(0_u64, |sum, column| Ok(sum.saturating_add(row.get(*column)?)))
+    }
+}
+
+impl Entity for Server {
+    type Context = Process;
+    const OF_SERVERS: bool = true;
+
+    fn entries(view: &View<'_>, _: &Attendance) -> Vec<Entry<Self>> {
+        of_servers(view)
+    }
+
+    fn second_best(process: &Process) -> Option<&ToldRow> {
+        process.statsz.as_ref()
+    }
+}
+
+impl Entity for Health {
+    type Context = Process;
+    const OF_SERVERS: bool = true;
+
+    fn entries(view: &View<'_>, _: &Attendance) -> Vec<Entry<Self>> {
+        of_servers(view)
+    }
+}
+
+/// All servers, each with its row in one table.
+fn of_servers<T: Entity<Context = Process>>(view: &View<'_>) -> Vec<Entry<T>> {
+    let census = view.census();
+    let mut rows = told(&census, view.replies::<T>());
+    let mut statsz = told(&census, view.statsz_rows());
+    let mut open = told(&census, view.replies::<ConnectionPage>());
+    let mut closed = told(&census, view.replies::<ClosedPage>());
+    let mut gateways = told(&census, view.replies::<Gateways>());
+    let mut jetstream = told(&census, view.replies::<JetStream>());
+    let domains: BTreeMap<&SmolStr, &SmolStr> = view
+        .sightings()
+        .filter_map(|sighting| Some((&sighting.server.id, sighting.server.domain.as_ref()?)))
+        .into_map();
+    let accounts: BTreeMap<&SmolStr, &Arc<AccountzRecord>> =
+        view.accountz().iter().map(|list| (&list.server, list)).into_map();
+    let answered = census.members().map(|(id, process)| Entry {
+        subject: Arc::new(seat_of(id, process)),
+        row: last(rows.remove(id.as_str()))
+            .ok_or_else(|| unheard(view, &T::KIND.endpoint()).into()),
+        context: Process {
+            id: id.clone(),
+            version: process.version.as_ref().map(|version| version.value.clone()),
+            age_ms: process.age_ms,
+            cluster: process.cluster.clone().unwrap_or_default(),
+            domain: domains.get(id).copied().cloned().unwrap_or_default(),
+            statsz: last(statsz.remove(id.as_str())),
+            open: open.remove(id.as_str()).unwrap_or_default(),
+            closed: closed.remove(id.as_str()).unwrap_or_default(),
+            gateways: last(gateways.remove(id.as_str())),
+            accounts: accounts.get(id).copied().cloned(),
+            accounts_asked: !accounts.is_empty(),
+            jetstream: last(jetstream.remove(id.as_str())),
+        },
+    });
+    let answered: Vec<Entry<T>> = answered.collect();
+    let silent = silent_servers(view, &census).into_iter().map(|subject: Subject| Entry {
+        subject: Arc::new(subject),
+        row: Err(Reason::ServerSilent.into()),
+        context: Process::default(),
+    });
+    // The rows of a subject that answers come first, and the first one counts.
+    answered.into_iter().chain(silent).collect()
+}
+
+fn last(rows: Option<Vec<ToldRow>>) -> Option<ToldRow> {
+    rows?.pop()
+}
+
+/// The replies of each server, by its id.
+fn told<'a, T: Table>(
+    census: &Census,
+    replies: impl Iterator<Item = ToldReply<'a, T>>,
+) -> BTreeMap<&'a str, Vec<ToldRow>> {
+    let mut all: BTreeMap<&str, Vec<ToldRow>> = BTreeMap::new();
+    for ToldReply { server: id, bare, row, .. } in replies {
+        let server = census.servers.get(id).map_or_else(|| id.into(), |s| s.name.clone());
+        all.entry(id).or_default().push(ToldRow { row: row.keep(), server, bare });
+    }
+    all
+}
+
+/// The other servers of the same cluster.
+pub(crate) fn neighbours<'a, T: Entity>(server: &Seen<'a, T>) -> impl Iterator<Item = Seen<'a, T>> {
+    let cluster = |subject: &Subject| match subject {
+        Subject::Server { cluster, .. } => cluster.clone(),
+        _ => SmolStr::default(),
+    };
+    let own = cluster(server.subject());
+    server.beside(move |other| cluster(other) == own)
+}

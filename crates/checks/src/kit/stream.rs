@@ -1,0 +1,285 @@
+//! Streams, by the row of their leader.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use jiff::Timestamp;
+use nats_hindsight_model::View;
+use nats_hindsight_model::rows::tables::{JetStream, Peer, Stream, StreamPeer, stream};
+use nats_hindsight_model::rows::{Cell, Declared, Row, Value as _};
+use nats_hindsight_model::streams::{self, StreamKey};
+use nats_hindsight_snapshot::Endpoint;
+use smol_str::SmolStr;
+
+use super::attendance::Attendance;
+use super::entries::{Entity, Entry, Seen, ToldRow, cite};
+use super::group::{Grouped, without_leader};
+use super::hidden::Hidden;
+use super::identity::Identity;
+use crate::check::{Check, Scan};
+use crate::report::{Severity, Subject};
+use crate::subjects::{seat_of, silent_servers};
+use crate::verdict::{Fact, Reason};
+
+/// The endpoints that tell of the servers that keep streams, and how they left.
+pub(super) const ENRICHING: &[Endpoint] =
+    &[Endpoint::VARZ, Endpoint::STATSZ, Endpoint::ROUTEZ, Endpoint::EVENTS];
+
+/// What all checks on streams declare.
+pub(crate) const ON_STREAMS: Check = Check {
+    code: "",
+    slug: "",
+    title: "",
+    severity: Severity::Warning,
+    category: "",
+    subject: "stream, server",
+    required: &[&[Endpoint::JSZ]],
+    enriching: ENRICHING,
+    thresholds: &[],
+    scan: Scan::Epoch(|_, _| ()),
+    page: "",
+};
+
+impl<'a> Seen<'a, Stream> {
+    /// The row of the leader, or of any other server if the leader is not heard.
+    pub(crate) fn any_row(&self) -> Result<Row<'a, Stream>, Hidden> {
+        let first = self.context().told.first();
+        self.row().or_else(|hidden| first.map_or(Err(hidden), ToldRow::read))
+    }
+
+    /// The row of the replica on a server, if that server told it.
+    pub(crate) fn of_server(&self, name: &str) -> Option<Result<Row<'a, Stream>, Hidden>> {
+        self.told_by(name).map(ToldRow::read)
+    }
+
+    fn told_by(&self, name: &str) -> Option<&'a ToldRow> {
+        self.context().told.iter().find(|told| told.server == name)
+    }
+
+    /// Cites the row of the replica on a server.
+    pub(crate) fn facts_of(&self, name: &str, columns: &[&'static Declared]) -> Vec<Fact> {
+        let told = self.told_by(name).and_then(|told| Some((told, told.read::<Stream>().ok()?)));
+        let cited =
+            told.into_iter().flat_map(|(told, row)| cite(&row, (told, Endpoint::JSZ), columns));
+        cited.map(|(_, fact)| fact).collect()
+    }
+
+    /// The rows of all replicas by their servers, and why one is missing if one is.
+    pub(crate) fn replicas(&self) -> (Vec<(&'a SmolStr, Row<'a, Stream>)>, Option<Hidden>) {
+        let Replicas { told, members, .. } = self.context();
+        let rows = told.iter().filter_map(|told| Some((&told.server, told.read().ok()?)));
+        let missing = members.iter().find(|name| self.told_by(name).is_none());
+        (rows.collect(), missing.map(|name| self.attendance().hidden_by(name)))
+    }
+
+    /// The stream of this name in the same account, and in the same domain or another one.
+    pub(crate) fn sibling(&self, domain: Option<&str>, name: &str) -> Option<Self> {
+        let Subject::Stream { account, account_id, domain: own, cluster, .. } = &**self.subject()
+        else {
+            return None;
+        };
+        let domain = SmolStr::new(domain.unwrap_or(own));
+        let near = Subject::Stream {
+            account: account.clone(),
+            account_id: account_id.clone(),
+            domain: domain.clone(),
+            cluster: cluster.clone(),
+            stream: name.into(),
+        };
+        let is_far = |other: &Self| match &**other.subject() {
+            Subject::Stream { domain: of, stream, .. } => *of == domain && stream == name,
+            _ => false,
+        };
+        let in_account =
+            |other: &Subject| matches!(other, Subject::Stream { account: of, .. } if of == account);
+        // It may be in another cluster of the same system.
+        self.other(&near).or_else(|| self.beside(in_account).find(is_far))
+    }
+}
+
+impl Identity {
+    /// The columns that tell it.
+    pub(crate) const COLUMNS: [&'static Declared; 2] =
+        [stream::CREATED.declared(), stream::RAFT_GROUP.declared()];
+
+    pub(crate) fn of(row: &Row<'_, Stream>) -> Result<Self, Hidden> {
+        Ok(Self::new(row.get(stream::CREATED)?, row.get(stream::RAFT_GROUP).ok()))
+    }
+}
+
+/// What is known of a stream besides the row of its leader.
+#[derive(Default)]
+pub(crate) struct Replicas {
+    /// The rows of all its servers, by the name of the server.
+    pub(crate) told: Vec<ToldRow>,
+    /// All members that any of them names, in order.
+    pub(crate) members: Vec<SmolStr>,
+    /// How many it should have.
+    configured: u64,
+}
+
+impl Entity for Stream {
+    type Context = Replicas;
+    const CAN_BE_DELETED: bool = true;
+    const FORGOTTEN_IF_RECREATED: bool = false;
+
+    fn identity(seen: &Seen<'_, Self>) -> Option<Identity> {
+        Identity::of(&seen.row().ok()?).ok()
+    }
+
+    fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {
+        let streams = view.streams();
+        let entry = |(key, stream): (&StreamKey, &streams::Stream)| {
+            let told: Vec<ToldRow> = stream.replicas.iter().map(told).collect();
+            let candidates = candidates(stream, &told);
+            let configured = stream.replicas.iter().filter_map(streams::Replica::configured);
+            let configured = configured.max().unwrap_or(1);
+            let row = speaker(&candidates, configured, attendance);
+            let named = stream.replicas.iter().flat_map(|replica| &replica.name);
+            let silent = stream.silent.iter().map(|silent| &silent.name);
+            let mut members: Vec<SmolStr> = named.chain(silent).cloned().collect();
+            members.sort();
+            Entry {
+                subject: Arc::new(subject(key)),
+                row,
+                context: Replicas { told, members, configured },
+            }
+        };
+        let all = &streams.streams;
+        view.in_parts(all.len(), &|part| {
+            all.iter().take(part.end).skip(part.start).map(entry).collect()
+        })
+    }
+
+    fn entries_of_silent(view: &View<'_>) -> Vec<Entry<Self>> {
+        let entry = |subject: Subject| Entry {
+            subject: Arc::new(subject),
+            row: Err(Reason::ServerSilent.into()),
+            context: Replicas::default(),
+        };
+        silent(view).into_iter().map(entry).collect()
+    }
+}
+
+/// Servers that may have streams and did not answer JSZ.
+pub(super) fn silent(view: &View<'_>) -> BTreeSet<Subject> {
+    let (census, told) = (view.census(), view.rows::<JetStream>().map(|(id, _, _)| id));
+    let told: BTreeSet<&str> = told.collect();
+    if told.is_empty() && !view.header().asked.endpoints.contains(&Endpoint::JSZ) {
+        return BTreeSet::new();
+    }
+    // The reply of a server may also lack accounts, if its capture names a cause for that.
+    let cut = view.captures().filter(|one| one.endpoint == Endpoint::JSZ && one.cause().is_some());
+    let cut: BTreeSet<&str> = cut.filter_map(|capture| capture.target.as_deref()).collect();
+    let quiet = census.members().filter(|(id, server)| {
+        let is_cut = server.url.iter().chain([*id]).any(|target| cut.contains(target.as_str()));
+        server.jetstream == Some(true) && (is_cut || !told.contains(id.as_str()))
+    });
+    let mut all: BTreeSet<Subject> = quiet.map(|(id, server)| seat_of(id, server)).collect();
+    all.extend(silent_servers(view, &census));
+    all
+}
+
+impl Grouped for Stream {
+    type Peer = StreamPeer;
+    const GROUP: &'static [&'static Declared] = &[
+        stream::GROUP.declared(),
+        stream::LEADER.declared(),
+        stream::LEADER_SINCE.declared(),
+        stream::REPLICAS.declared(),
+        StreamPeer::NAME.declared(),
+        StreamPeer::CURRENT.declared(),
+        StreamPeer::OFFLINE.declared(),
+        StreamPeer::ACTIVE.declared(),
+    ];
+
+    fn leader(seen: &Seen<'_, Self>) -> Result<(SmolStr, Option<Timestamp>), Hidden> {
+        let row = seen.row()?;
+        // A server without a cluster names no leader.
+        Ok((row.get(stream::LEADER).unwrap_or_default(), row.get(stream::LEADER_SINCE).ok()))
+    }
+    fn members(seen: &Seen<'_, Self>) -> Vec<SmolStr> {
+        seen.context().members.clone()
+    }
+    fn configured(seen: &Seen<'_, Self>) -> u64 {
+        seen.context().configured
+    }
+}
+
+fn subject(key: &StreamKey) -> Subject {
+    Subject::Stream {
+        account: key.account.clone(),
+        account_id: key.account.clone(),
+        domain: key.domain.clone().unwrap_or_default(),
+        cluster: key.cluster.clone().unwrap_or_default(),
+        stream: key.name.clone(),
+    }
+}
+
+fn told(replica: &streams::Replica) -> ToldRow {
+    let server = replica.name.clone().unwrap_or_else(|| replica.server.clone());
+    ToldRow { row: replica.row.clone(), server, bare: replica.bare }
+}
+
+/// A row that may speak for its subject.
+pub(super) struct Candidate<'a> {
+    pub(super) told: &'a ToldRow,
+    /// Whether its server says that it leads.
+    pub(super) leads: bool,
+    pub(super) leader: Option<&'a SmolStr>,
+    /// Since when it leads. The time is read only if several say that they do.
+    pub(super) since: &'a Cell,
+}
+
+fn candidates<'a>(stream: &'a streams::Stream, told: &'a [ToldRow]) -> Vec<Candidate<'a>> {
+    let candidate = |(replica, told): (&'a streams::Replica, &'a ToldRow)| {
+        let row: Option<Row<'_, Stream>> = told.row.row();
+        // A server that has just restarted names itself until it has joined the group again.
+        let joined = row.is_some_and(|row| row.text(stream::GROUP).is_some());
+        let alone = replica.configured().is_none_or(|replicas| replicas < 2);
+        Candidate {
+            told,
+            leads: replica.leads == Some(true) && (joined || alone),
+            leader: replica.leader(),
+            since: row.map_or(&Cell::Absent, |row| row.cell(stream::LEADER_SINCE.declared())),
+        }
+    };
+    stream.replicas.iter().zip(told).map(candidate).collect()
+}
+
+/// The row whose numbers count: that of the leader. Followers repeat old numbers, so nobody speaks
+/// for a group whose leader is not heard.
+pub(super) fn speaker(
+    candidates: &[Candidate<'_>],
+    replicas: u64,
+    attendance: &Attendance,
+) -> Result<ToldRow, Hidden> {
+    if let ([only], true) = (candidates, replicas < 2) {
+        return Ok(only.told.clone());
+    }
+    let leading: Vec<&Candidate<'_>> = candidates.iter().filter(|one| one.leads).collect();
+    match leading[..] {
+        [one] => Ok(one.told.clone()),
+        [] => {
+            let is_told = |name: &SmolStr| candidates.iter().any(|one| one.told.server == *name);
+            // A server that has just restarted names itself, and does not lead.
+            let of_others = |one: &&Candidate<'_>| one.leader != Some(&one.told.server);
+            let others = || candidates.iter().filter(of_others);
+            let named = || others().filter_map(|one| one.leader);
+            // The others follow a server that does not say that it leads.
+            if named().any(is_told) {
+                return Err(Reason::Contradiction.into());
+            }
+            Err(without_leader(named(), attendance))
+        }
+        _ => {
+            // After an election the old leader may not know yet.
+            let newest = leading.iter().max_by_key(|one| Timestamp::read(one.since));
+            let all_known = leading.iter().all(|one| Timestamp::read(one.since).is_some());
+            newest
+                .filter(|_| all_known)
+                .map(|one| one.told.clone())
+                .ok_or(Reason::Contradiction.into())
+        }
+    }
+}

@@ -1,0 +1,60 @@
+//! `LEAF_002`: a leaf node is far away from its hub.
+
+use std::time::Duration;
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::Leaf;
+use nats_hindsight_model::rows::tables::link::leaf;
+
+use crate::check::Check;
+use crate::kit::{Bad, Judged, ON_LEAFS, Outcome, RowCheck, Seen, scan};
+use crate::report::Severity;
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "LEAF_002",
+    slug: "high-leaf-rtt",
+    title: "a leaf node is far away from its hub",
+    severity: Severity::Info,
+    category: "Performance",
+    thresholds: &[&RTT],
+    scan: scan::<HighLeafRtt>(),
+    page: include_str!("leaf_002_high_leaf_rtt.md"),
+    ..ON_LEAFS
+};
+
+static RTT: Threshold = Threshold::millis("rtt", 100, "a round trip is long from here on");
+
+struct HighLeafRtt;
+
+impl RowCheck for HighLeafRtt {
+    type Table = Leaf;
+    /// The first round trip that was measured.
+    type Past = Option<Duration>;
+    const COLUMNS: &'static [&'static Declared] =
+        &[leaf::NAME.declared(), leaf::IS_SPOKE.declared(), leaf::RTT.declared()];
+
+    fn judge(node: &Seen<'_, Leaf>, first: &mut Option<Duration>, at: &Judging<'_>) -> Judged {
+        // One busy connection is no distance, so the shortest round trip counts.
+        let measured = node.of_each(leaf::RTT)?.into_iter().filter(|rtt| !rtt.value.is_zero());
+        let Some(rtt) = measured.min_by_key(|rtt| rtt.value) else {
+            return Err(Reason::NotMeasured.into());
+        };
+        let first = *first.get_or_insert(rtt.value);
+        if rtt.value.as_millis() < u128::from(at.settings.count(&RTT)) {
+            return Ok(Outcome::Ok);
+        }
+        let millis = |rtt: Duration| u64::try_from(rtt.as_millis()).unwrap_or(u64::MAX);
+        let step = Phrase::from("connect ").subject().text(" to a hub nearby, if there is one");
+        let claim = Claim::new(Verb::BE, "far away from the hub", step)
+            .detail(format!("{} ms", millis(rtt.value)));
+        let summary = format!("a message needs {} ms to the leaf node and back", millis(rtt.value));
+        Bad::new(Severity::Info, claim, summary)
+            .columns(Vec::new())
+            .detail("rtt_ms", millis(rtt.value))
+            .detail("first_rtt_ms", millis(first))
+            .facts(rtt.fact)
+            .into()
+    }
+}

@@ -1,0 +1,49 @@
+//! The checks, by family. A check is a pair of files, source and page, and one line in its family.
+//! Most are written with the `kit`; `docs/writing-a-check.md` shows how.
+//!
+//! A check depends on nothing but the model and the language of verdicts: it cannot reach the engine.
+
+mod blanks;
+mod disagreement;
+mod evidence;
+mod kit;
+mod services;
+mod subjects;
+
+pub mod accounts;
+pub mod change;
+pub mod cluster;
+pub mod conn;
+pub mod consumer;
+pub mod inventory;
+pub mod jetstream;
+pub mod leaf;
+pub mod meta;
+pub mod optimisation;
+pub mod own;
+pub mod server;
+pub mod service;
+pub mod skew;
+pub mod user;
+
+use nats_hindsight_verdict::{check, report, settings, verdict, words};
+
+use crate::check::Check;
+
+/// Every family and its checks.
+pub const FAMILIES: &[&[&Check]] = &[
+    accounts::CHECKS,
+    change::CHECKS,
+    cluster::CHECKS,
+    conn::CHECKS,
+    consumer::CHECKS,
+    inventory::CHECKS,
+    jetstream::CHECKS,
+    leaf::CHECKS,
+    meta::CHECKS,
+    optimisation::CHECKS,
+    server::CHECKS,
+    service::CHECKS,
+    skew::CHECKS,
+    user::CHECKS,
+];

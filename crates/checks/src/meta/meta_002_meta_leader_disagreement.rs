@@ -1,0 +1,119 @@
+//! `META_002`: servers name different leaders of the meta group.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{JetStream, jetstream, server};
+use serde_json::json;
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::{
+    Bad, Judged, MetaMember, ON_META_GROUPS, Outcome, RowCheck, SILENT_AFTER, Seen, scan,
+};
+use crate::report::Severity;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "META_002",
+    slug: "meta-leader-disagreement",
+    title: "servers name different leaders of the meta group",
+    severity: Severity::Critical,
+    category: "Consistency",
+    thresholds: &[&SILENT_AFTER],
+    scan: scan::<MetaLeaderDisagreement>(),
+    page: include_str!("meta_002_meta_leader_disagreement.md"),
+    ..ON_META_GROUPS
+};
+
+struct MetaLeaderDisagreement;
+
+impl RowCheck for MetaLeaderDisagreement {
+    type Table = JetStream;
+    /// The leader that each member named.
+    type Past = BTreeMap<SmolStr, SmolStr>;
+    const COLUMNS: &'static [&'static Declared] =
+        &[jetstream::META_LEADER.declared(), server::JS_META_LEADER.declared()];
+
+    fn judge(seen: &Seen<'_, JetStream>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
+        let (told, attendance) = (&seen.context().told, seen.attendance());
+        // Followers name a killed leader for some seconds, and disagree with nobody.
+        let voices = told.iter().filter_map(|member| Some((member, member.leader.as_ref()?)));
+        let voices: Vec<_> = voices.filter(|(_, leader)| attendance.answered(leader)).collect();
+        let before = std::mem::take(past);
+        past.extend(
+            voices.iter().map(|(member, leader)| (member.name().clone(), (*leader).clone())),
+        );
+        if voices.is_empty() {
+            seen.row()?;
+        }
+        if count(voices.iter().map(|(_, leader)| *leader)) < 2 {
+            return silent(seen, at);
+        }
+        let firm = voices.into_iter().filter(|(member, leader)| {
+            let earlier = member.varz().and_then(|row| row.get(server::JS_META_LEADER).ok());
+            earlier.as_ref() == Some(*leader) || before.get(member.name()) == Some(*leader)
+        });
+        let firm: Vec<_> = firm.collect();
+        if count(firm.iter().map(|(_, leader)| *leader)) < 2 {
+            return Err(Reason::Electing.into());
+        }
+        disagreement(seen, &firm).into()
+    }
+}
+
+fn count<'a>(leaders: impl Iterator<Item = &'a SmolStr>) -> usize {
+    leaders.collect::<BTreeSet<_>>().len()
+}
+
+/// A member that did not answer may name another leader, unless its server is gone.
+fn silent(seen: &Seen<'_, JetStream>, at: &Judging<'_>) -> Judged {
+    let attendance = seen.attendance();
+    match seen.silent_members().find(|name| !attendance.is_gone(name, None, at)) {
+        Some(name) => Err(attendance.hidden_by(name)),
+        None => Ok(Outcome::Ok),
+    }
+}
+
+fn disagreement<'a>(seen: &Seen<'a, JetStream>, voices: &[(&'a MetaMember, &'a SmolStr)]) -> Bad {
+    let mut leaders: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for (member, leader) in voices {
+        leaders.entry(leader).or_default().push(member.name());
+    }
+    let names: Vec<&str> = leaders.keys().copied().collect();
+    let (kind, what, step) = if have_common_members(seen, &names) {
+        ("disagreement", "several leaders", "check the routes and gateways between ")
+    } else {
+        let step = "give each group a domain of its own, or join the clusters of ";
+        ("two_groups", "split into groups that do not know each other", step)
+    };
+    let verb = if kind == "two_groups" { Verb::BE } else { Verb::HAVE };
+    let claim = Claim::new(verb, what, Phrase::from(step).names(&names))
+        .detail(Phrase::default().names(&names));
+    let named = leaders.iter().map(|(leader, by)| format!("{leader} by {}", by.join(", ")));
+    let summary =
+        format!("servers name different leaders: {}", named.collect::<Vec<_>>().join("; "));
+    let (jsz, varz) = ([jetstream::META_LEADER.declared()], [server::JS_META_LEADER.declared()]);
+    Bad::new(Severity::Critical, claim, summary)
+        .kind(kind)
+        .columns(Vec::new())
+        .detail("leaders", json!(leaders))
+        .facts(voices.iter().flat_map(|(member, _)| member.facts(&jsz, &varz)))
+        .explained_by(Some(seen.quorum_lost()))
+}
+
+/// Whether the members of one leader know any of those of the others.
+fn have_common_members(seen: &Seen<'_, JetStream>, leaders: &[&str]) -> bool {
+    let told =
+        seen.context().told.iter().filter(|member| leaders.contains(&member.name().as_str()));
+    let mut known = BTreeSet::new();
+    let mut groups = 0;
+    for member in told {
+        groups += 1;
+        if !member.members().all(|name| known.insert(name)) {
+            return true;
+        }
+    }
+    // A leader that did not tell its members may know the others.
+    groups < leaders.len()
+}

@@ -1,0 +1,129 @@
+//! `META_003`: the meta group changes its leader again and again.
+
+use jiff::Timestamp;
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::raft::group;
+use nats_hindsight_model::rows::tables::{JetStream, jetstream};
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
+use crate::report::{Severity, rfc3339};
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+
+pub(super) static CHECK: Check = Check {
+    code: "META_003",
+    slug: "meta-leader-flapping",
+    title: "the meta group changes its leader again and again",
+    severity: Severity::Warning,
+    category: "Errors",
+    thresholds: &[&CHANGES, &WINDOW],
+    scan: scan::<MetaLeaderFlapping>(),
+    page: include_str!("meta_003_meta_leader_flapping.md"),
+    ..ON_META_GROUPS
+};
+
+static CHANGES: Threshold =
+    Threshold::count("changes", 2, "so many changes of the leader within the window are normal");
+
+static WINDOW: Threshold = Threshold::seconds("window", 3600, "changes are counted for so long");
+
+/// Epochs that it takes to see changes that follow each other.
+const EPOCHS: u32 = 3;
+
+struct MetaLeaderFlapping;
+
+/// Who led, and the changes that nothing explains.
+#[derive(Debug, Default, PartialEq, Eq)]
+struct Reign {
+    leader: SmolStr,
+    /// Id of the leader's process.
+    process: Option<SmolStr>,
+    /// Since when it led, if it told that.
+    since: Option<Timestamp>,
+    at: Option<Timestamp>,
+    /// The last epoch with replies.
+    heard: Option<Timestamp>,
+    /// Epochs without a gap.
+    epochs: u32,
+    /// Whether nobody led in the epoch before.
+    was_without: bool,
+    changes: Vec<Change>,
+}
+
+/// A leader that still ran was replaced.
+#[derive(Debug, PartialEq, Eq)]
+struct Change {
+    at: Timestamp,
+    leader: SmolStr,
+    /// Whether nobody led before.
+    was_without: bool,
+}
+
+impl RowCheck for MetaLeaderFlapping {
+    type Table = JetStream;
+    type Past = Reign;
+    const COLUMNS: &'static [&'static Declared] = &[
+        jetstream::META_LEADER.declared(),
+        group::GROUP.declared(),
+        group::LEADER_SINCE.declared(),
+    ];
+
+    fn judge(seen: &Seen<'_, JetStream>, past: &mut Reign, at: &Judging<'_>) -> Judged {
+        // A change may hide in an epoch without replies.
+        if past.heard != at.context.previous {
+            past.epochs = 0;
+        }
+        if seen.row().is_ok() {
+            past.heard = Some(at.context.time);
+        }
+        let leader = seen.get(jetstream::META_LEADER).inspect_err(|_| past.was_without = true)?;
+        let now = at.context.time;
+        let window_ms = at.settings.millis(&WINDOW);
+        if past.at.is_some_and(|before| millis_between(before, now) > window_ms) {
+            *past = Reign::default();
+        }
+        let process = |name: &SmolStr| seen.attendance().process(name).cloned();
+        // A leader whose process ended, restarted or went silent had to be replaced.
+        let runs = process(&past.leader);
+        let still_runs = past.process.is_some() && runs == past.process;
+        let since = seen.leads_since();
+        // It may have led, lost the lead and got it again between two epochs.
+        let is_again = since.zip(past.since).is_some_and(|(since, before)| since > before);
+        let was_without = std::mem::take(&mut past.was_without);
+        if (leader != past.leader || is_again) && still_runs {
+            past.changes.push(Change { at: now, leader: past.leader.clone(), was_without });
+        } else if past.process.is_some() && runs.is_none() {
+            // It may run all the same.
+            past.epochs = 0;
+        }
+        past.changes.retain(|change| millis_between(change.at, now) <= window_ms);
+        (past.process, past.since) = (process(&leader), since);
+        (past.leader, past.at, past.epochs) = (leader, Some(now), past.epochs + 1);
+        if past.changes.len() as u64 > at.settings.count(&CHANGES) {
+            return flapping(&past.changes, seen).into();
+        }
+        if past.epochs < EPOCHS { Err(Reason::HistoryShort.into()) } else { Ok(Outcome::Ok) }
+    }
+}
+
+fn flapping(changes: &[Change], seen: &Seen<'_, JetStream>) -> Bad {
+    let count = changes.len();
+    let step = "look at the load and the network of its members, and at their logs for elections";
+    let claim = Claim::new(Verb::HAVE, "an unstable leader", Phrase::from(step))
+        .detail(format!("{count} changes that no restart explains"));
+    let summary = format!("{count} times another server led, while the old leader still ran");
+    let times: Vec<String> = changes.iter().map(|change| rfc3339(change.at)).collect();
+    let was_without = changes.iter().any(|change| change.was_without);
+    let mut bad = Bad::new(Severity::Warning, claim, summary)
+        .detail("changes", times)
+        .explained_by(was_without.then(|| seen.quorum_lost()));
+    // A server without room gives up the lead.
+    for change in changes {
+        let seat = || seen.attendance().seat(&change.leader);
+        bad = bad.explained_by(Some(("JETSTREAM_016", seat())));
+        bad = bad.explained_by(Some(("JETSTREAM_007", seat())));
+    }
+    bad
+}

@@ -1,0 +1,116 @@
+//! `OPT_IDLE_002`: nobody writes to a stream or reads from it.
+
+use jiff::Timestamp;
+use nats_hindsight_model::rows::tables::{
+    Consumer, JetStream, Stream, consumer, jetstream, stream,
+};
+use nats_hindsight_model::rows::{Declared, Row};
+
+use crate::check::Check;
+use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::report::{Severity, Subject};
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+
+pub(super) static CHECK: Check = Check {
+    code: "OPT_IDLE_002",
+    slug: "inactive-stream",
+    title: "nobody writes to a stream or reads from it",
+    severity: Severity::Info,
+    category: "Health",
+    thresholds: &[&IDLE_AFTER],
+    scan: scan::<InactiveStream>(),
+    page: include_str!("opt_idle_002_inactive_stream.md"),
+    ..ON_STREAMS
+};
+
+static IDLE_AFTER: Threshold =
+    Threshold::seconds("idle_after", 30 * 86_400, "a stream without a message for so long is idle");
+
+struct InactiveStream;
+
+impl RowCheck for InactiveStream {
+    type Table = Stream;
+    type Past = Reads;
+    const COLUMNS: &'static [&'static Declared] = &[
+        stream::CREATED.declared(),
+        stream::LAST_TS.declared(),
+        stream::SEALED.declared(),
+        stream::MESSAGES.declared(),
+        stream::BYTES.declared(),
+        stream::REPLICAS.declared(),
+        stream::MIRROR.declared(),
+        stream::SOURCES.declared(),
+        consumer::DELIVERED.declared(),
+        consumer::DELIVERED_AT.declared(),
+        jetstream::NOW.declared(),
+    ];
+
+    fn judge(stream: &Seen<'_, Stream>, reads: &mut Reads, at: &Judging<'_>) -> Judged {
+        let name = stream.subject().short_name();
+        let is_store = ["KV_", "OBJ_", "$MQTT_"].iter().any(|of| name.starts_with(of));
+        if stream.get(stream::SEALED)? || is_store {
+            return Ok(Outcome::NotApplicable);
+        }
+        let (row, limit) = (stream.row()?, at.settings.millis(&IDLE_AFTER));
+        let whole: Row<'_, JetStream> = row.above();
+        let now = whole.get(jetstream::NOW)?;
+        // A stream that was never written to tells the year 1.
+        let last = row.get(stream::LAST_TS)?.max(row.get(stream::CREATED)?);
+        let idle_ms = millis_between(last, now);
+        let is_read = reads.moved_within(&row, now, limit);
+        if idle_ms < limit || is_read == Some(true) {
+            return Ok(Outcome::Ok);
+        }
+        if is_read.is_none() {
+            return Err(Reason::HistoryShort.into());
+        }
+        idle(stream, last, idle_ms / 86_400_000)
+    }
+}
+
+fn idle(stream: &Seen<'_, Stream>, last: Timestamp, days: i64) -> Judged {
+    let step = Phrase::from("ask its owner whether ").subject().text(" is still needed");
+    let is_empty = stream.get(stream::MESSAGES)? == 0;
+    let state = if is_empty { "empty, and " } else { "" };
+    let claim =
+        Claim::new(Verb::BE, "idle", step).detail(format!("{state}no message for {days} days"));
+    // A copy is idle because its origin is.
+    let (mirror, sources) = (stream.get(stream::MIRROR)?, stream.get(stream::SOURCES)?);
+    let origins = Some(&mirror).filter(|name| !name.is_empty()).into_iter().chain(sources.iter());
+    let origins = origins.filter_map(|name| stream.sibling(None, name));
+    let origins = origins.map(|origin| Subject::clone(origin.subject()));
+    let claim = claim.explained_by_any("OPT_IDLE_002", origins);
+    let gain = stream.get(stream::BYTES)?.saturating_mul(stream.get(stream::REPLICAS)?);
+    Bad::new(Severity::Info, claim, format!("the last message came at {last}, {days} days ago"))
+        .detail("gain", gain)
+        .into()
+}
+
+/// What consumers read from a stream.
+#[derive(Debug, Default, PartialEq, Eq)]
+struct Reads {
+    delivered: Option<u64>,
+    moved: Option<Timestamp>,
+}
+
+impl Reads {
+    /// Whether a consumer has read within this time; `None` if that is not known. After a restart,
+    /// servers give the time of the restart as that of the last delivery, so only an old one proves
+    /// anything.
+    fn moved_within(&mut self, row: &Row<'_, Stream>, now: Timestamp, limit: i64) -> Option<bool> {
+        let read = || {
+            row.below::<Consumer>().filter(|one| one.get(consumer::DELIVERED).is_ok_and(|n| n > 0))
+        };
+        let delivered = read().filter_map(|one| one.get(consumer::DELIVERED).ok()).sum();
+        if self.delivered.replace(delivered).is_some_and(|before| before != delivered) {
+            self.moved = Some(now);
+        }
+        if self.moved.is_some_and(|moved| millis_between(moved, now) < limit) {
+            return Some(true);
+        }
+        let is_recent = |at: Timestamp| millis_between(at, now) < limit;
+        let is_unclear = read().any(|one| one.get(consumer::DELIVERED_AT).is_ok_and(is_recent));
+        (!is_unclear).then_some(false)
+    }
+}

@@ -1,0 +1,79 @@
+//! `OPT_SYS_001`: a stream has no limit.
+
+use nats_hindsight_model::rows::tables::{Account, Stream, stream};
+use nats_hindsight_model::rows::{Declared, Row};
+
+use crate::check::Check;
+use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::report::{Severity, Subject};
+use crate::verdict::{Claim, Judging, Phrase, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "OPT_SYS_001",
+    slug: "streams-without-limits",
+    title: "a stream has no limit",
+    severity: Severity::Info,
+    category: "Saturation",
+    scan: scan::<StreamsWithoutLimits>(),
+    page: include_str!("opt_sys_001_streams_without_limits.md"),
+    ..ON_STREAMS
+};
+
+struct StreamsWithoutLimits;
+
+impl RowCheck for StreamsWithoutLimits {
+    type Table = Stream;
+    type Past = ();
+    const COLUMNS: &'static [&'static Declared] = &[
+        stream::MAX_MSGS.declared(),
+        stream::MAX_BYTES.declared(),
+        stream::MAX_AGE.declared(),
+        stream::MAX_MSGS_PER_SUBJECT.declared(),
+        stream::SEALED.declared(),
+        stream::BYTES.declared(),
+        stream::REPLICAS.declared(),
+        stream::STORAGE.declared(),
+        stream::account::MAX_STORAGE.declared(),
+        stream::account::MAX_MEMORY.declared(),
+    ];
+
+    fn judge(stream: &Seen<'_, Stream>, (): &mut (), _: &Judging<'_>) -> Judged {
+        let name = stream.subject().short_name();
+        let is_store = ["KV_", "OBJ_", "$MQTT_"].iter().any(|of| name.starts_with(of));
+        if stream.get(stream::SEALED)? || is_store {
+            return Ok(Outcome::NotApplicable);
+        }
+        let limits = [
+            stream.get(stream::MAX_MSGS)?,
+            stream.get(stream::MAX_BYTES)?,
+            stream.get(stream::MAX_MSGS_PER_SUBJECT)?,
+        ];
+        if stream.get(stream::MAX_AGE)? > 0 || limits.iter().any(|limit| *limit > 0) {
+            return Ok(Outcome::Ok);
+        }
+        let step = Phrase::from("decide how long messages of ")
+            .subject()
+            .text(" are needed, and set max_age");
+        let claim = Claim::new(Verb::HAVE, "no limit", step)
+            .explained_by("OPT_IDLE_002", Subject::clone(stream.subject()));
+        let until = until(&stream.row()?);
+        let gain = stream.get(stream::BYTES)?.saturating_mul(stream.get(stream::REPLICAS)?);
+        Bad::new(Severity::Info, claim, format!("it grows until {until}"))
+            .detail("gain", gain)
+            .into()
+    }
+}
+
+/// What stops the growth of a stream without limits.
+fn until(stream: &Row<'_, Stream>) -> &'static str {
+    let in_memory = stream.get(stream::STORAGE).is_ok_and(|storage| storage == "memory");
+    let limit = if in_memory { stream::account::MAX_MEMORY } else { stream::account::MAX_STORAGE };
+    match stream.above::<Account>().get(limit) {
+        Ok(u64::MAX) => "its servers are full",
+        // JSZ has 0 for an account with tiered limits, and its tier may have none.
+        Ok(0) | Err(_) => {
+            "its servers are full, or it reaches a limit of its account if there is one"
+        }
+        Ok(_) => "its account has no room left",
+    }
+}

@@ -1,0 +1,229 @@
+//! Conditions over the columns of a table, in CEL, the Common Expression Language.
+//!
+//! All numbers are fractions, because people write `used > 0.9 * limit`. What a reply does not tell makes the
+//! answer unknown, unless the rest decides it: `&&` and `||` of CEL see to that.
+
+use std::sync::{Arc, LazyLock};
+use std::thread;
+
+use cel::common::ast::{Expr, IdedExpr, LiteralValue, SourceInfo, operators};
+use cel::common::types::CelDouble;
+use cel::{Context, Env, ExecutionError, Program, Value};
+use nats_hindsight_model::order::Order as _;
+use nats_hindsight_model::rows::tables::columns;
+use nats_hindsight_model::rows::{Declared, TableKind};
+use nats_hindsight_verdict::suggest;
+
+use super::Mistake;
+use super::value::{self, NANOS};
+
+/// Most characters of a condition. With the next two limits, none can take much time or memory.
+const LONGEST: usize = 1000;
+/// Most brackets in brackets.
+const DEEPEST: usize = 16;
+/// Most levels of an expression. The parser has this limit, and we only name it.
+const LEVELS: usize = 96;
+/// Bytes of the stack on which conditions are read. The parser takes up to 150 KB for a level.
+const STACK: usize = 256 << 20;
+
+/// The time of the epoch, beside the columns.
+const NOW: &str = "now";
+
+/// Names that people write in place of large numbers.
+const NUMBERS: [(&str, f64); 7] = [
+    ("second", NANOS),
+    ("minute", 60.0 * NANOS),
+    ("hour", 3600.0 * NANOS),
+    ("day", 86_400.0 * NANOS),
+    ("KiB", 1024.0),
+    ("MiB", 1_048_576.0),
+    ("GiB", 1_073_741_824.0),
+];
+
+/// What CEL can do without any column.
+static ENV: LazyLock<Arc<Env>> = LazyLock::new(|| Arc::new(Env::stdlib()));
+
+/// A condition that is true, false or not known of a row.
+#[derive(Debug)]
+pub(super) struct Condition {
+    expression: IdedExpr,
+    /// The columns that it reads.
+    pub(super) columns: Vec<&'static Declared>,
+}
+
+impl Condition {
+    /// Reads a condition over the columns of a table. `field` says where it stands.
+    pub(super) fn read(field: &'static str, text: &str, table: TableKind) -> Result<Self, Mistake> {
+        let mistake = move |at: Option<usize>, why: String| Mistake { field, at, why };
+        let depth = text.chars().scan(0_usize, |depth, c| {
+            *depth = match c {
+                '(' | '[' | '{' => *depth + 1,
+                ')' | ']' | '}' => depth.saturating_sub(1),
+                _ => *depth,
+            };
+            Some(*depth)
+        });
+        if text.len() > LONGEST || depth.max().unwrap_or_default() > DEEPEST {
+            let why = format!("at most {LONGEST} characters and {DEEPEST} brackets in brackets");
+            return Err(mistake(None, why));
+        }
+        let text = text.to_owned();
+        let read = move || read(&text, table).map_err(|(at, why)| mistake(at, why));
+        let thread = thread::Builder::new().stack_size(STACK).spawn(read);
+        let ended = thread.map_err(|error| mistake(None, error.to_string()))?.join();
+        ended.unwrap_or_else(|_| Err(mistake(None, "this cannot be read".to_owned())))
+    }
+
+    /// Whether it holds, if the columns have these values; `None` if that is not known.
+    pub(super) fn holds(
+        &self,
+        now: jiff::Timestamp,
+        value: impl Fn(&'static Declared) -> Option<Value>,
+    ) -> Option<bool> {
+        let mut context = context(now);
+        for column in &self.columns {
+            if let Some(value) = value(column) {
+                context.add_variable_from_value(column.name.to_lowercase(), value);
+            }
+        }
+        match context.resolve(&self.expression) {
+            Ok(Value::Bool(holds)) => Some(holds),
+            _ => None,
+        }
+    }
+}
+
+fn context(now: jiff::Timestamp) -> Context<'static, 'static> {
+    let mut context = Context::with_env(Arc::clone(&ENV));
+    context.add_variable_from_value(NOW, value::moment(now));
+    context
+}
+
+/// A mistake, and its place in the text if there is one.
+type At = (Option<usize>, String);
+
+fn read(text: &str, table: TableKind) -> Result<Condition, At> {
+    let program = Program::compile(text).map_err(|errors| {
+        let Some(first) = errors.errors.first() else { return (None, "this is no CEL".to_owned()) };
+        let (line, column) = first.pos;
+        let number = |number: isize| usize::try_from(number).unwrap_or(1).saturating_sub(1);
+        let before = text.split_inclusive('\n').take(number(line)).map(str::len).sum::<usize>();
+        if first.msg.contains("Recursion limit") {
+            return (None, format!("at most {LEVELS} levels of operators and brackets"));
+        }
+        // The parser lists all that it knows.
+        let why = first.msg.split(" expecting ").next().unwrap_or(&first.msg);
+        (Some(before + number(column)), why.to_owned())
+    })?;
+    let mut reader = Reader { table, info: program.source_info(), columns: Vec::new() };
+    let mut expression = program.expression().clone();
+    reader.prepare(&mut expression)?;
+    reader.check(&expression, &reader.sample())?;
+    reader.columns.order_by_key(|column| column.name);
+    reader.columns.dedup_by_key(|column| column.name);
+    Ok(Condition { expression, columns: reader.columns })
+}
+
+/// Finds the columns of a condition and its mistakes.
+struct Reader<'a> {
+    table: TableKind,
+    info: &'a SourceInfo,
+    columns: Vec<&'static Declared>,
+}
+
+impl Reader<'_> {
+    fn at(&self, node: &IdedExpr) -> Option<usize> {
+        self.info.offset_for(node.id).and_then(|(from, _)| usize::try_from(from).ok())
+    }
+
+    /// Makes all numbers fractions, and notes the columns.
+    fn prepare(&mut self, node: &mut IdedExpr) -> Result<(), At> {
+        let at = self.at(node);
+        let number = |number: f64| Expr::Literal(LiteralValue::Double(CelDouble::from(number)));
+        match &mut node.expr {
+            Expr::Literal(LiteralValue::Int(whole)) => {
+                node.expr = number(*whole.inner() as f64);
+            }
+            Expr::Literal(LiteralValue::UInt(whole)) => {
+                node.expr = number(*whole.inner() as f64);
+            }
+            Expr::Literal(_) => {}
+            Expr::Ident(name) if name == NOW => {}
+            Expr::Ident(name) => {
+                if let Some((_, value)) = NUMBERS.iter().find(|(known, _)| known == name) {
+                    node.expr = number(*value);
+                } else {
+                    self.columns.push(self.column(name).map_err(|why| (at, why))?);
+                }
+            }
+            Expr::Call(call) => {
+                call.target.iter_mut().try_for_each(|target| self.prepare(target))?;
+                call.args.iter_mut().try_for_each(|argument| self.prepare(argument))?;
+            }
+            Expr::List(list) => {
+                list.elements.iter_mut().try_for_each(|element| self.prepare(element))?;
+            }
+            Expr::Select(select) => self.prepare(&mut select.operand)?,
+            _ => {
+                let why =
+                    "a condition has no loops and no objects; `\"x\" in names` looks for a name";
+                return Err((at, why.to_owned()));
+            }
+        }
+        Ok(())
+    }
+
+    fn column(&self, name: &str) -> Result<&'static Declared, String> {
+        let all = columns(self.table);
+        let found = all.iter().find(|column| column.name.to_lowercase() == name);
+        found.copied().ok_or_else(|| {
+            let names: Vec<String> = all.iter().map(|column| column.name.to_lowercase()).collect();
+            let names: Vec<&str> = names.iter().map(String::as_str).collect();
+            suggest::unknown(&format!("column of {}", self.table.name()), name, &names)
+        })
+    }
+
+    /// Values of the types that the columns have.
+    fn sample(&self) -> Context<'static, 'static> {
+        let mut context = context(jiff::Timestamp::UNIX_EPOCH);
+        for column in &self.columns {
+            context.add_variable_from_value(column.name.to_lowercase(), value::sample(column.of));
+        }
+        context
+    }
+
+    /// Finds parts that no row could answer. `&&` and `||` would hide them.
+    fn check(&self, node: &IdedExpr, sample: &Context<'_, '_>) -> Result<(), At> {
+        let logical = [operators::LOGICAL_AND, operators::LOGICAL_OR, operators::LOGICAL_NOT];
+        if let Expr::Call(call) = &node.expr {
+            if logical.contains(&call.func_name.as_str()) {
+                return call.args.iter().try_for_each(|argument| self.check(argument, sample));
+            }
+            let compares = [operators::EQUALS, operators::NOT_EQUALS].contains(&&*call.func_name);
+            if let ([one, other], true) = (&call.args[..], compares)
+                && let (Ok(one), Ok(other)) = (sample.resolve(one), sample.resolve(other))
+                && value::word(&one) != value::word(&other)
+            {
+                let why =
+                    format!("{} is never equal to {}", value::word(&one), value::word(&other));
+                return Err((self.at(node), why));
+            }
+        }
+        match sample.resolve(node) {
+            // The sample may have no such key, and a zero where a row has none.
+            Ok(Value::Bool(_))
+            | Err(
+                ExecutionError::NoSuchKey(_)
+                | ExecutionError::IndexOutOfBounds(_)
+                | ExecutionError::DivisionByZero(_)
+                | ExecutionError::RemainderByZero(_),
+            ) => Ok(()),
+            Ok(other) => {
+                let why =
+                    format!("this is {}, and a condition is true or false", value::word(&other));
+                Err((self.at(node), why))
+            }
+            Err(error) => Err((self.at(node), error.to_string())),
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! `SERVER_003`: a server needs nearly all of its processor time.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Server, server};
+
+use crate::check::Check;
+use crate::kit::{Bad, Counter, Judged, ON_SERVER_LOAD, Open, Outcome, RowCheck, Seen, scan};
+use crate::report::Severity;
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Judging, Phrase, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "SERVER_003",
+    slug: "high-cpu-usage",
+    title: "a server needs nearly all of its processor time",
+    severity: Severity::Warning,
+    category: "Performance",
+    thresholds: &[&SHARE],
+    scan: scan::<HighCpuUsage>(),
+    page: include_str!("server_003_high_cpu_usage.md"),
+    ..ON_SERVER_LOAD
+};
+
+static SHARE: Threshold =
+    Threshold::percent("share", 90, "share of its processors from which on it is a finding");
+
+struct HighCpuUsage;
+
+#[derive(Default, PartialEq, Eq)]
+struct Load {
+    open: Open,
+    connections: Counter,
+}
+
+impl RowCheck for HighCpuUsage {
+    type Table = Server;
+    type Past = Load;
+    const COLUMNS: &'static [&'static Declared] = &[
+        server::CPU.declared(),
+        server::PROCESSORS.declared(),
+        server::CORES.declared(),
+        server::START.declared(),
+        server::TOTAL_CONNECTIONS.declared(),
+    ];
+    const OR_STATSZ: bool = true;
+
+    fn judge(server: &Seen<'_, Server>, past: &mut Load, at: &Judging<'_>) -> Judged {
+        let processors = server.get(server::PROCESSORS)?;
+        // One second of load is a spike as often as not, so the smallest value counts.
+        let cpu = server.get(server::CPU)?;
+        let second = server.statsz().and_then(|row| row.get(server::CPU).ok());
+        let cpu = second.map_or(cpu, |second| second.min(cpu));
+        let (count, start) = (server.get(server::TOTAL_CONNECTIONS), server.get(server::START));
+        let new = past.connections.growth(count?, start?);
+        let percent = cpu / processors.max(1) as f64;
+        let lasts = past.open.0;
+        if !past.open.reaches(percent, at.settings.count(&SHARE)) {
+            return Ok(Outcome::Ok);
+        }
+        let severity = if lasts { Severity::Warning } else { Severity::Info };
+        let step = Phrase::from("see who connects to ").subject().text(" and publishes most");
+        let claim = Claim::new(Verb::HAVE, "a high load", step)
+            .detail(format!("{percent:.0} % of its processors"));
+        let summary = format!("{cpu:.0} % of one core, of {processors} that it may use");
+        let columns =
+            [server::CPU.declared(), server::PROCESSORS.declared(), server::CORES.declared()];
+        let bad = Bad::new(severity, claim, summary)
+            .columns(columns.to_vec())
+            .facts(server.facts_of_statsz(&[server::CPU.declared()]))
+            .detail("cpu", cpu);
+        // Logins are the usual surprise.
+        match new {
+            Ok(new) => bad.detail("new_connections", new).into(),
+            Err(_) => bad.into(),
+        }
+    }
+}

@@ -1,0 +1,115 @@
+//! `SERVER_007`: anybody can connect to a server.
+
+mod logins;
+
+use jiff::Timestamp;
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::connection::{closed, open};
+use nats_hindsight_model::rows::tables::{Operator, Server, server};
+
+use self::logins::{GLOBAL, Proof};
+use crate::check::Check;
+use crate::kit::{Bad, Hidden, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
+use crate::report::Severity;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "SERVER_007",
+    slug: "authentication-not-required",
+    title: "anybody can connect to a server",
+    severity: Severity::Critical,
+    category: "Health",
+    scan: scan::<AuthenticationNotRequired>(),
+    page: include_str!("server_007_authentication_not_required.md"),
+    ..ON_SERVERS
+};
+
+struct AuthenticationNotRequired;
+
+/// The settings that a finding cites.
+const SETTINGS: [&Declared; 5] = [
+    server::AUTH_REQUIRED.declared(),
+    server::TLS_VERIFY.declared(),
+    server::HOST.declared(),
+    server::MQTT_NO_AUTH_USER.declared(),
+    server::WEBSOCKET_NO_AUTH_USER.declared(),
+];
+
+impl RowCheck for AuthenticationNotRequired {
+    type Table = Server;
+    /// What clients proved, and when the configuration was loaded that it holds for. It is remembered because
+    /// they drop out of the list of closed connections.
+    type Past = Option<(Timestamp, Proof)>;
+    const COLUMNS: &'static [&'static Declared] = &[
+        SETTINGS[0],
+        SETTINGS[1],
+        SETTINGS[2],
+        SETTINGS[3],
+        SETTINGS[4],
+        server::CONFIG_LOADED.declared(),
+        server::operator::NAME.declared(),
+        open::KIND.declared(),
+        open::PROTOCOL.declared(),
+        open::ACCOUNT.declared(),
+        open::USER.declared(),
+        closed::KIND.declared(),
+        closed::PROTOCOL.declared(),
+        closed::ACCOUNT.declared(),
+        closed::USER.declared(),
+        closed::START.declared(),
+        closed::REASON.declared(),
+    ];
+
+    fn judge(server: &Seen<'_, Server>, past: &mut Self::Past, _: &Judging<'_>) -> Judged {
+        if server.get(server::TLS_VERIFY)? {
+            return Ok(Outcome::Ok);
+        }
+        if !server.get(server::AUTH_REQUIRED)? {
+            let step = Phrase::from("configure users or accounts on ").subject();
+            return open_to_all(server, Claim::new(Verb::BE, OPEN, step))?.into();
+        }
+        if !has_only_a_system_account(server)? {
+            return Ok(Outcome::Ok);
+        }
+        let loaded = server.get(server::CONFIG_LOADED)?;
+        let known = past.take().filter(|(of, _)| *of == loaded).map(|(_, proof)| proof);
+        let (proof, facts) = logins::proof(server, loaded);
+        let proof = proof.or(known).ok_or(Reason::LoginUnproven)?;
+        *past = Some((loaded, proof));
+        if proof == Proof::LoginRequired {
+            return Ok(Outcome::Ok);
+        }
+        let step = Phrase::from("give the clients of ")
+            .subject()
+            .text(" credentials, then add their users in an `authorization` block or an account");
+        let claim = Claim::new(Verb::BE, OPEN, step)
+            .detail("only the system account has a login")
+            .concluded(
+                "a client connected as the user that a server generates for anonymous clients",
+            );
+        open_to_all(server, claim)?.kind("only_system_account").facts(facts).into()
+    }
+}
+
+const OPEN: &str = "open to everybody";
+
+/// Whether the server may have generated a user for anonymous clients. It reports `auth_required` all the same.
+fn has_only_a_system_account(server: &Seen<'_, Server>) -> Result<bool, Hidden> {
+    if server.row()?.below::<Operator>().next().is_some() {
+        return Ok(false);
+    }
+    let process = server.context();
+    let unheard = if process.accounts_asked { Reason::ServerSilent } else { Reason::NotAsked };
+    let list = process.accounts.as_ref().ok_or(unheard)?;
+    let is_built_in = |id| id == GLOBAL || Some(id) == list.system_account.as_ref();
+    Ok(list.system_account.is_some() && list.accounts.iter().all(is_built_in))
+}
+
+fn open_to_all(server: &Seen<'_, Server>, claim: Claim) -> Result<Bad, Hidden> {
+    let host = server.get(server::HOST)?;
+    let is_local = host == "localhost"
+        || host.parse().is_ok_and(|address: std::net::IpAddr| address.is_loopback());
+    let severity = if is_local { Severity::Warning } else { Severity::Critical };
+    let summary = format!("clients on {host} need neither a login nor a certificate");
+    Ok(Bad::new(severity, claim, summary).columns(SETTINGS.to_vec()))
+}

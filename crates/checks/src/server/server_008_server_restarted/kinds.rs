@@ -1,0 +1,87 @@
+//! Why a server was started again, as far as it shows.
+
+use jiff::Timestamp;
+use nats_hindsight_model::rows::tables::{Server, server};
+
+use super::{ROLLING, Run, Runs, SECONDS};
+use crate::kit::{Bad, Judged, Seen, neighbours};
+use crate::report::Severity;
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+
+const DAY_MS: i64 = 86_400_000;
+
+/// Servers that are started together are no restart of each other.
+const TOGETHER_MS: i64 = 60_000;
+
+impl Runs {
+    /// What kind of restart it is; `None` for an upgrade, which `SERVER_002` follows.
+    pub(super) fn kind(
+        &self,
+        server: &Seen<'_, Server>,
+        (since, before): (Timestamp, &Run),
+        now: &Run,
+        at: &Judging<'_>,
+    ) -> Option<(&'static str, Severity, &'static str)> {
+        if before.version != now.version {
+            return None;
+        }
+        if self.restarts.len() > 2 {
+            return Some(("loop", Severity::Critical, "again and again"));
+        }
+        if before.leaves || server.attendance().said_farewell(&before.id) {
+            return Some(("ordered", Severity::Info, "it announced that it leaves"));
+        }
+        if self.listened.covers(before.seen, at.context.time) {
+            let detail = "without notice, as after a crash";
+            return Some(("without_notice", Severity::Warning, detail));
+        }
+        if before.digest.is_some() && now.digest.is_some() && before.digest != now.digest {
+            return Some(("reconfigured", Severity::Info, "with another configuration"));
+        }
+        if is_rolling(server, since, before.start, at) {
+            return Some(("rolling", Severity::Info, "as its neighbours"));
+        }
+        Some(("not_known", Severity::Warning, "alone, and nothing shows why"))
+    }
+}
+
+/// Whether at least half of the cluster was started again, this server included.
+fn is_rolling(
+    server: &Seen<'_, Server>,
+    since: Timestamp,
+    start_before: Timestamp,
+    at: &Judging<'_>,
+) -> bool {
+    let limit = at.settings.millis(&ROLLING);
+    let was_restarted = |other: &Seen<'_, Server>| {
+        other.get(server::START).is_ok_and(|start| {
+            let recent = millis_between(start, at.context.time) <= limit;
+            // What started after the first epoch was started again before its eyes.
+            recent && (start > since || millis_between(start_before, start) > TOGETHER_MS)
+        })
+    };
+    let others: Vec<bool> = neighbours(server).map(|other| was_restarted(&other)).collect();
+    let restarted = others.iter().filter(|restarted| **restarted).count();
+    restarted > 0 && (restarted + 1) * 2 > others.len()
+}
+
+/// One epoch shows no restart, but a young process among old ones of the same version does.
+pub(super) fn first_epoch(server: &Seen<'_, Server>, now: &Run) -> Judged {
+    let own = server.context().age_ms.unwrap_or(i64::MAX);
+    let is_older = |other: Seen<'_, Server>| {
+        let age = other.context().age_ms.unwrap_or_default();
+        other.context().version == now.version && age / 10 >= own && age - own > TOGETHER_MS
+    };
+    let mut others = neighbours(server).peekable();
+    if own >= DAY_MS || others.peek().is_none() || !others.all(is_older) {
+        return Err(Reason::FirstEpoch.into());
+    }
+    let step = Phrase::from("look at the end of the earlier log of ").subject();
+    let claim = Claim::new(Verb::BE, "much younger than its neighbours", step)
+        .detail("started again, or new")
+        .concluded("its neighbours are of the same version and ten times as old");
+    let start = now.start.strftime(SECONDS);
+    let summary = format!("it runs since {start}, its neighbours for ten times as long");
+    let columns = vec![server::START.declared()];
+    Bad::new(Severity::Info, claim, summary).kind("alone").columns(columns).into()
+}

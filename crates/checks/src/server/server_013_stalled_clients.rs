@@ -1,0 +1,86 @@
+//! `SERVER_013`: a server held producers back because clients read too slowly.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use nats_hindsight_model::order::Order as _;
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::connection::open;
+use nats_hindsight_model::rows::tables::{Connection, ConnectionPage, Server, server};
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::{Bad, Counter, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, scan};
+use crate::report::{Severity, Subject};
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Judging, Phrase, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "SERVER_013",
+    slug: "stalled-clients",
+    title: "a server held producers back because clients read too slowly",
+    severity: Severity::Info,
+    category: "Performance",
+    thresholds: &[&NEW, &PER_HOUR],
+    scan: scan::<StalledClients>(),
+    page: include_str!("server_013_stalled_clients.md"),
+    ..ON_SERVER_LOAD
+};
+
+static NEW: Threshold = Threshold::count("new", 10, "new events that make a finding");
+
+/// Most names in the details of a finding.
+const SHOWN: usize = 50;
+
+struct StalledClients;
+
+impl RowCheck for StalledClients {
+    type Table = Server;
+    type Past = Counter;
+    const COLUMNS: &'static [&'static Declared] = &[
+        server::START.declared(),
+        server::STALLED_CLIENTS.declared(),
+        open::NAME.declared(),
+        open::STALLS.declared(),
+    ];
+    const OR_STATSZ: bool = true;
+
+    fn judge(server: &Seen<'_, Server>, past: &mut Counter, at: &Judging<'_>) -> Judged {
+        let Some(count) = server.since_2_12(server::STALLED_CLIENTS)? else {
+            return Ok(Outcome::NotApplicable);
+        };
+        let start = server.get(server::START)?;
+        let trouble = past.trouble(count, start, at.settings.count(&NEW), at)?;
+        let Some(trouble) = trouble else { return Ok(Outcome::Ok) };
+        let readers = readers(server);
+        let step = if readers.is_empty() {
+            Phrase::from("find the clients of ").subject().text(" with most pending bytes")
+        } else {
+            Phrase::from("find out why ").names(&readers).text(" read so slowly")
+        };
+        let claim = Claim::new(Verb::HAVE, "producers that had to wait", step)
+            .detail(trouble.in_words())
+            .explained_by("SERVER_004", Subject::clone(server.subject()));
+        let summary = "producers were held back for a moment, because a client reads too slowly";
+        let readers: Vec<&str> = readers.iter().map(SmolStr::as_str).collect();
+        trouble.count_in(Bad::new(Severity::Info, claim, summary).detail("readers", readers)).into()
+    }
+}
+
+/// The clients for which producers had to wait, the worst first. Stalls stand on the reader's row.
+fn readers(server: &Seen<'_, Server>) -> Vec<SmolStr> {
+    let pages = server.context().open.iter();
+    let pages = pages.filter_map(|told| told.read::<ConnectionPage>().ok());
+    let mut stalls: BTreeMap<SmolStr, u64> = BTreeMap::new();
+    for row in pages.flat_map(|page| page.below::<Connection>()) {
+        let (name, count) = (row.get(open::NAME), row.get(open::STALLS));
+        if let (Ok(name), Ok(count @ 1..)) = (name, count) {
+            let most = stalls.entry(name).or_default();
+            *most = count.max(*most);
+        }
+    }
+    stalls.remove("");
+    let mut names: Vec<(SmolStr, u64)> = stalls.into_iter().collect();
+    names.order_by_key(|(_, count)| Reverse(*count));
+    names.into_iter().take(SHOWN).map(|(name, _)| name).collect()
+}

@@ -1,0 +1,106 @@
+//! `SERVER_019`: a server has little room left for file streams.
+
+use jiff::Timestamp;
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Server, server};
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
+use crate::report::{Severity, Subject};
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Judging, Phrase, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "SERVER_019",
+    slug: "jetstream-storage-vs-configured-limit",
+    title: "a server has little room left for file streams",
+    severity: Severity::Warning,
+    category: "Saturation",
+    thresholds: &[&SHARE],
+    scan: scan::<JetstreamStorageVsConfiguredLimit>(),
+    page: include_str!("server_019_jetstream_storage_vs_configured_limit.md"),
+    ..ON_SERVER_LOAD
+};
+
+static SHARE: Threshold =
+    Threshold::percent("share", 90, "share of the limit from which on it is a finding");
+
+struct JetstreamStorageVsConfiguredLimit;
+
+#[derive(Default, PartialEq, Eq)]
+struct Storage {
+    open: Open,
+    limit: Option<Limit>,
+}
+
+/// The limit of a process.
+#[derive(Clone, PartialEq, Eq)]
+struct Limit {
+    most: i64,
+    start: Option<Timestamp>,
+    digest: Option<SmolStr>,
+    /// Whether nobody set it.
+    is_default: bool,
+}
+
+impl RowCheck for JetstreamStorageVsConfiguredLimit {
+    type Table = Server;
+    type Past = Storage;
+    const COLUMNS: &'static [&'static Declared] = &[
+        server::JETSTREAM.declared(),
+        server::JS_STORAGE.declared(),
+        server::JS_MAX_STORAGE.declared(),
+        server::START.declared(),
+        server::CONFIG_DIGEST.declared(),
+    ];
+    const OR_STATSZ: bool = true;
+
+    fn judge(server: &Seen<'_, Server>, past: &mut Storage, at: &Judging<'_>) -> Judged {
+        let level = Level::of_jetstream(server, server::JS_STORAGE, server::JS_MAX_STORAGE)?;
+        let row = server.row()?;
+        let limit = row.get(server::JS_MAX_STORAGE).ok().map(|most| {
+            let digest = row.get(server::CONFIG_DIGEST).ok();
+            Limit { most, start: row.get(server::START).ok(), digest, is_default: is_odd(most) }
+                .after(past.limit.as_ref())
+        });
+        let is_default = limit.as_ref().is_some_and(|limit| limit.is_default);
+        past.limit = limit;
+        level.judge(&SHARE, &mut past.open, at, |level| {
+            let step = if is_default {
+                Phrase::from("set max_file of ")
+                    .subject()
+                    .text(", which took what was free at its start")
+            } else {
+                Phrase::from("raise max_file of ").subject().text(", or shorten its streams")
+            };
+            let claim = Claim::new(Verb::HAVE, "little room for file streams", step)
+                .detail(format!("{} % used", level.percent()))
+                .explained_by("JETSTREAM_016", Subject::clone(server.subject()));
+            let columns = [server::JS_STORAGE.declared(), server::JS_MAX_STORAGE.declared()];
+            Bad::new(Severity::Warning, claim, level.in_words("bytes"))
+                .columns(columns.to_vec())
+                .detail("default_limit", is_default)
+        })
+    }
+}
+
+impl Limit {
+    /// The same limit, if the epoch before shows that it moved with a restart and not with the
+    /// configuration.
+    fn after(self, before: Option<&Self>) -> Self {
+        let moved = before.is_some_and(|before| {
+            let restarted = before.start != self.start;
+            let same_file = self.digest.is_some() && before.digest == self.digest;
+            let moved = restarted && same_file && before.most != self.most;
+            moved || (!restarted && before.is_default)
+        });
+        Self { is_default: self.is_default || moved, ..self }
+    }
+}
+
+/// People write limits in megabytes or mebibytes. A server that finds none takes three quarters of what
+/// is free on the disk.
+fn is_odd(limit: i64) -> bool {
+    limit > 0 && limit % 1_000_000 != 0 && limit % (1 << 20) != 0
+}

@@ -1,0 +1,188 @@
+//! The parts of a check: data and pure functions.
+
+use std::any::Any;
+use std::fmt;
+
+use nats_hindsight_model::View;
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_snapshot::{Endpoint, Endpoints};
+
+use crate::report::Severity;
+use crate::settings::Threshold;
+use crate::verdict::Judging;
+
+/// A check, as it declares itself.
+pub struct Check {
+    /// Code, such as `SERVER_002`; never reused.
+    pub code: &'static str,
+    /// Slug, such as `server-version-mismatch`. Users may write it in place of the code.
+    pub slug: &'static str,
+    /// What it reports, lower case, no full stop.
+    pub title: &'static str,
+    /// Default severity.
+    pub severity: Severity,
+    /// Consistency, Health, …
+    pub category: &'static str,
+    /// Kinds of its subjects, separated by commas: `cluster`, `server`, `service`. [`Check::kinds`]
+    /// has them one by one.
+    pub subject: &'static str,
+    /// Groups of endpoints. It cannot say `ok` without at least one endpoint of each group.
+    pub required: &'static [&'static [Endpoint]],
+    /// Endpoints that add to its findings.
+    pub enriching: &'static [Endpoint],
+    /// Thresholds with their defaults.
+    pub thresholds: &'static [&'static Threshold],
+    /// Whether it judges each epoch by itself or follows the sequence.
+    pub scan: Scan,
+    /// Its page, in Markdown.
+    pub page: &'static str,
+}
+
+impl fmt::Debug for Check {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Check").field("code", &self.code).finish_non_exhaustive()
+    }
+}
+
+impl Check {
+    /// Whether the check may see replies of an endpoint.
+    pub fn declares(&self, endpoint: &Endpoint) -> bool {
+        self.endpoints().contains(endpoint)
+    }
+
+    /// The endpoints whose replies the check may see.
+    pub fn endpoints(&self) -> Endpoints {
+        self.required.iter().copied().chain([self.enriching]).flatten().collect()
+    }
+
+    /// Whether it reads the settings of servers.
+    #[doc(hidden)]
+    pub fn reads_settings(&self) -> bool {
+        matches!(&self.scan, Scan::Follow(follow) if follow.settings)
+    }
+
+    /// The columns of rows that it reads.
+    pub fn columns(&self) -> &'static [&'static Declared] {
+        match &self.scan {
+            Scan::Follow(follow) => follow.columns,
+            Scan::Epoch(_) => &[],
+        }
+    }
+
+    /// Whether its findings are the entries of a ledger.
+    pub fn keeps_ledger(&self) -> bool {
+        matches!(&self.scan, Scan::Follow(follow) if follow.ledger)
+    }
+
+    /// Checks that already report what this one finds about the same subject.
+    pub fn told_by(&self) -> &'static [&'static str] {
+        match &self.scan {
+            Scan::Follow(follow) => follow.told_by,
+            Scan::Epoch(_) => &[],
+        }
+    }
+
+    /// The kinds of its subjects, each with the endpoints it requires.
+    pub fn kinds(&self) -> Vec<Kind> {
+        match &self.scan {
+            Scan::Follow(follow) if !follow.kinds.is_empty() => follow.kinds.to_vec(),
+            _ => {
+                let kinds = self.subject.split(", ");
+                kinds.map(|subject| Kind { subject, required: self.required }).collect()
+            }
+        }
+    }
+}
+
+/// How a check reads a recording.
+#[derive(Clone, Copy)]
+pub enum Scan {
+    /// Each epoch by itself.
+    Epoch(fn(&View<'_>, &mut Judging<'_>)),
+    /// Along the sequence.
+    Follow(SequenceCheck),
+}
+
+impl Scan {
+    /// Along the sequence, by a [`Follow`] check.
+    pub const fn follow<T: Follow>() -> Self {
+        Self::Follow(SequenceCheck {
+            observe: |view| Box::new(T::observe(view)),
+            start: || Box::new(T::State::default()),
+            judge: judge::<T>,
+            kinds: T::KINDS,
+            settings: T::SETTINGS,
+            ledger: T::LEDGER,
+            told_by: T::TOLD_BY,
+            columns: T::COLUMNS,
+        })
+    }
+}
+
+/// One kind of subject of a check.
+#[derive(Clone, Copy, Debug)]
+pub struct Kind {
+    /// `cluster`, `server`, `service`.
+    pub subject: &'static str,
+    /// Groups of endpoints. Without one endpoint of each group no such subject can be `ok`.
+    pub required: &'static [&'static [Endpoint]],
+}
+
+/// A check that follows the sequence. Both halves are pure functions.
+pub trait Follow {
+    /// What it takes from one epoch. Keep it small.
+    type Facts: Send + 'static;
+    /// What it carries from epoch to epoch of one track. Keep it small and bounded.
+    type State: Default + Send + 'static;
+    /// The kinds of subjects, if the check judges several. The check declares as `required` what
+    /// all of them require.
+    const KINDS: &'static [Kind] = &[];
+    /// Whether it reads the settings of servers ([`View::settings`]). They are most of VARZ, so
+    /// they are kept only for checks that say so.
+    const SETTINGS: bool = false;
+    /// Whether its findings are the entries of a ledger: all times in which two versions ran side by
+    /// side. Outputs show them as one table instead of one by one.
+    const LEDGER: bool = false;
+    /// Checks that already report what this one finds about the same subject at the same time. Their
+    /// finding stands for both in an overview.
+    const TOLD_BY: &'static [&'static str] = &[];
+    /// The columns of rows that it reads. Only these are read from replies.
+    const COLUMNS: &'static [&'static Declared] = &[];
+    /// Takes the facts from one epoch. Runs in parallel.
+    fn observe(view: &View<'_>) -> Self::Facts;
+    /// Judges the next epoch of a track. Runs in order.
+    fn judge(state: &mut Self::State, facts: &Self::Facts, out: &mut Judging<'_>);
+}
+
+/// Facts or state of a check, with their type erased.
+pub type Opaque = Box<dyn Any + Send>;
+
+/// The halves of a [`Follow`] check with their types erased.
+#[derive(Clone, Copy)]
+pub struct SequenceCheck {
+    #[doc(hidden)]
+    pub observe: fn(&View<'_>) -> Opaque,
+    #[doc(hidden)]
+    pub start: fn() -> Opaque,
+    #[doc(hidden)]
+    pub judge: fn(&mut dyn Any, &dyn Any, &mut Judging<'_>),
+    #[doc(hidden)]
+    pub kinds: &'static [Kind],
+    #[doc(hidden)]
+    pub settings: bool,
+    #[doc(hidden)]
+    pub ledger: bool,
+    #[doc(hidden)]
+    pub told_by: &'static [&'static str],
+    #[doc(hidden)]
+    pub columns: &'static [&'static Declared],
+}
+
+fn judge<T: Follow>(state: &mut dyn Any, facts: &dyn Any, out: &mut Judging<'_>) {
+    // The engine always passes facts and state of the same check.
+    if let (Some(state), Some(facts)) =
+        (state.downcast_mut::<T::State>(), facts.downcast_ref::<T::Facts>())
+    {
+        T::judge(state, facts, out);
+    }
+}

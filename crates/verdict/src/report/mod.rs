@@ -1,0 +1,215 @@
+//! The report, version 1. Outputs render it and compute nothing.
+//!
+//! Fields are only added. Times are RFC 3339 in UTC with three decimals, and lists have a fixed order.
+//! Apart from `inputs` and the `where` of problems, nothing depends on the names of files or on how
+//! recordings were split, concatenated or piped.
+//!
+//! `cargo xtask docs` makes `docs/report.schema.json` from these types. The comments here are the
+//! descriptions there.
+
+mod claim;
+mod coverage;
+mod digest;
+mod finding;
+mod overview;
+mod sentence;
+mod severity;
+mod subject;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use nats_hindsight_model::intake;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+pub use claim::{Certainty, Claim, Phrase, Verb};
+#[doc(hidden)]
+pub use coverage::is_gap;
+pub use coverage::{BlindSpot, CheckTotals, CoverageGap, CoverageRow, Exception, Unknown, Unseen};
+#[doc(hidden)]
+pub use digest::digest;
+pub use digest::fingerprint;
+pub use finding::{Change, Closed, Evidence, Finding, Gap, Moment, Opened, VerdictRun};
+pub use overview::EventRow;
+pub use overview::{
+    Event, Headline, Line, Mark, Pause, ServerHistory, ServerRun, ServiceHistory, ServiceRun,
+};
+pub use sentence::{Piece, Sentence};
+pub use severity::Severity;
+pub use subject::Subject;
+
+/// Formats a time for a report.
+pub fn rfc3339(time: Timestamp) -> String {
+    format!("{time:.3}")
+}
+
+/// Groups consecutive epochs: first and last of each run.
+pub fn runs(epochs: &BTreeSet<usize>) -> Vec<[usize; 2]> {
+    let mut runs: Vec<[usize; 2]> = Vec::new();
+    for epoch in epochs {
+        match runs.last_mut() {
+            Some(run) if run[1] + 1 == *epoch => run[1] = *epoch,
+            _ => runs.push([*epoch, *epoch]),
+        }
+    }
+    runs
+}
+
+/// The whole report.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct Report {
+    /// Always `nats-hindsight`.
+    #[schemars(extend("const" = "nats-hindsight"))]
+    pub report: &'static str,
+    /// Version of this shape. The first number stays 1 as long as fields are only added.
+    #[schemars(regex(pattern = r"^1\.[0-9]+$"))]
+    pub version: &'static str,
+    /// Release of the tool.
+    pub tool: &'static str,
+    /// Digest of everything the checks declare.
+    pub rules: String,
+    /// The files and streams that were read, sorted by digest, then path.
+    pub inputs: Vec<Input>,
+    /// One entry per system, sorted by label.
+    pub systems: Vec<SystemReport>,
+    /// Labels of the systems in the order in which to read them: worst first.
+    pub worst_first: Vec<String>,
+    /// Everything that was wrong with the input.
+    pub problems: Vec<Problem>,
+    /// Thresholds in force, by `CODE.key`.
+    pub parameters: BTreeMap<String, String>,
+    /// Configuration files used.
+    pub config: Vec<ConfigUsed>,
+}
+
+impl Report {
+    /// The findings whose id starts like this.
+    pub fn findings_with(&self, start: &str) -> Vec<&Finding> {
+        let all = self.systems.iter().flat_map(|system| &system.findings);
+        all.filter(|finding| finding.id.starts_with(start)).collect()
+    }
+
+    /// The number of characters that tell all ids apart, at least four.
+    pub fn id_length(&self) -> usize {
+        let all = self.systems.iter().flat_map(|system| &system.findings);
+        let mut ids: Vec<&str> = all.map(|finding| finding.id.as_str()).collect();
+        ids.sort_unstable();
+        ids.dedup();
+        let shared = |pair: &[&str]| {
+            let both = pair[0].bytes().zip(pair[1].bytes());
+            both.take_while(|(a, b)| a == b).count()
+        };
+        ids.windows(2).map(|pair| shared(pair) + 1).max().unwrap_or(0).max(4)
+    }
+}
+
+/// One file or stream that was read.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
+pub struct Input {
+    /// `sha256:…` of its bytes.
+    pub digest: String,
+    /// Path as given, or as found in a given directory.
+    pub path: String,
+    /// `snapshot`, `archive` and so on.
+    pub kind: String,
+}
+
+/// A configuration file that was used.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct ConfigUsed {
+    /// Path as given.
+    pub path: String,
+    /// `sha256:…` of its bytes.
+    pub digest: String,
+}
+
+/// Something wrong with the input. Only the part that it names is lost.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
+pub struct Problem {
+    /// Stable name of the kind of problem.
+    pub kind: String,
+    /// One sentence.
+    pub text: String,
+    /// File and offset.
+    #[serde(rename = "where", skip_serializing_if = "Option::is_none")]
+    pub where_: Option<String>,
+    /// UUID of the epoch concerned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub epoch: Option<String>,
+    /// Label of the system concerned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub system: Option<String>,
+}
+
+impl Problem {
+    /// A problem with a system, or with the whole recording.
+    #[doc(hidden)]
+    pub fn new(kind: &str, text: String, system: Option<&str>) -> Self {
+        let system = system.map(str::to_owned);
+        Self { kind: kind.to_owned(), text, where_: None, epoch: None, system }
+    }
+
+    /// A problem that was met while reading the input.
+    pub fn of_input(problem: &intake::Problem, system: Option<&str>) -> Self {
+        Self {
+            where_: problem.where_.clone(),
+            epoch: problem.epoch.clone(),
+            ..Self::new(problem.kind, problem.text.clone(), system)
+        }
+    }
+}
+
+/// Everything about one system.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct SystemReport {
+    /// Label.
+    pub system: String,
+    /// What to know first.
+    pub headline: Headline,
+    /// Findings in the order in which to read them.
+    pub events: Vec<Event>,
+    /// Epochs in the order of the timeline.
+    pub epochs: Vec<EpochRow>,
+    /// Runs of the epochs that the report covers, if a time range leaves out others.
+    /// Empty if the range contains no epoch of this system; absent if it leaves out none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub range: Option<Vec<[usize; 2]>>,
+    /// Findings, worst and newest first.
+    pub findings: Vec<Finding>,
+    /// Judgements that are missing, grouped by check.
+    pub unknowns: Vec<Unknown>,
+    /// The same judgements, grouped by what causes them to be missing; the cause of most comes first.
+    pub blind: Vec<BlindSpot>,
+    /// Findings that the configuration allows.
+    pub exceptions: Vec<Exception>,
+    /// Facts that were missing although a verdict was reached.
+    pub unseen: Vec<Unseen>,
+    /// How many judgements each selected check made.
+    pub checks: Vec<CheckTotals>,
+    /// What ran on each seat of a server, and when.
+    pub servers: Vec<ServerHistory>,
+    /// How many instances each service had, and when.
+    pub services: Vec<ServiceHistory>,
+    /// Unusually long steps between two epochs.
+    pub pauses: Vec<Pause>,
+    /// Requests to each endpoint, and how they went.
+    pub coverage: Vec<CoverageRow>,
+}
+
+/// One epoch of a system.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct EpochRow {
+    /// Position in the timeline, from 0.
+    pub index: usize,
+    /// UUID.
+    pub uuid: String,
+    /// Start.
+    pub time: String,
+    /// Id of the collector.
+    pub collector: String,
+    /// Whether the recording is whole and every request got all expected answers.
+    pub complete: bool,
+    /// Digest of the stored frames in order.
+    pub digest: String,
+}

@@ -1,0 +1,19 @@
+//! The language of checks: verdicts, reasons, facts, and [`Judging`] to give them.
+
+mod fact;
+mod judgement;
+mod judging;
+mod reason;
+mod why;
+
+pub use crate::report::{Claim, Phrase, Verb};
+pub use fact::{Citation, Fact, entry};
+pub use judgement::{
+    Closing, EpochContext, FindingDraft, Judgement, Verdict, millis_between, with_rows,
+};
+#[doc(hidden)]
+pub use judgement::{Plain, Subjects, UNKNOWN};
+pub use judging::Judging;
+pub use reason::Reason;
+#[doc(hidden)]
+pub use why::Why;

@@ -14,31 +14,32 @@ static BUILT: Mutex<BTreeMap<(&str, &str), PathBuf>> = Mutex::new(BTreeMap::new(
 
 /// `hindsight`, built in the profile of the calling program, so that both share their libraries.
 pub fn hindsight() -> Result<PathBuf> {
-    binary("nats-hindsight", "hindsight", own_profile())
+    binary("hindsight", own_profile())
 }
 
 /// `hindsight` as it is shipped.
 pub fn shipped_hindsight() -> Result<PathBuf> {
-    binary("nats-hindsight", "hindsight", "dist")
+    binary("hindsight", "dist")
 }
 
 /// The service in Rust that scenarios start.
 pub(crate) fn rust_service() -> Result<PathBuf> {
-    binary("nats-hindsight-testkit", "testkit-rust-service", own_profile())
+    binary("testkit-rust-service", own_profile())
 }
 
 fn own_profile() -> &'static str {
     if cfg!(debug_assertions) { "dev" } else { "release" }
 }
 
-fn binary(package: &str, name: &'static str, profile: &'static str) -> Result<PathBuf> {
+fn binary(name: &'static str, profile: &'static str) -> Result<PathBuf> {
     // Tests run side by side; the first one builds, the others wait.
     let mut built = BUILT.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(path) = built.get(&(name, profile)) {
         return Ok(path.clone());
     }
     let mut command = cargo();
-    command.args(["build", "--profile", profile, "-p", package, "--bin", name]);
+    // With the features of the whole workspace, the libraries are those that the tests were built with.
+    command.args(["build", "--profile", profile, "--workspace", "--bin", name]);
     command.args(["--message-format", "json-render-diagnostics"]).stderr(Stdio::inherit());
     let output = command.output().map_err(io("cannot start cargo"))?;
     let path = String::from_utf8_lossy(&output.stdout)

@@ -1,4 +1,4 @@
-//! Folders of the workspace. Downloads go into `.cache`, which git ignores.
+//! Folders of the workspace. Downloads go into `.cache`, which git ignores, or into `$HINDSIGHT_TOOLS`.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -13,7 +13,7 @@ pub fn root() -> PathBuf {
 
 /// The folder for everything that the kit downloads or builds.
 pub(crate) fn cache() -> PathBuf {
-    root().join(".cache")
+    root().join(std::env::var_os("HINDSIGHT_TOOLS").unwrap_or_else(|| ".cache".into()))
 }
 
 /// Holds a lock of this name until the file is dropped, because several test processes may want to

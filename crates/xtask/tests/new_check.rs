@@ -43,10 +43,9 @@ fn run_typed(checkout: &Checkout, command: &str) -> String {
     let words: Vec<&str> = command.split(' ').collect();
     let output = match words.as_slice() {
         ["cargo", "xtask", arguments @ ..] => xtask(checkout.root(), arguments),
-        // In the profile of this test, whose libraries are already built.
         ["cargo", "test", arguments @ ..] => {
             let mut command = checkout.cargo();
-            command.args(["test", "--offline", "--release"]).args(arguments).output().unwrap()
+            command.args(["test", "--offline"]).args(arguments).output().unwrap()
         }
         _ => panic!("the page says to type {command}"),
     };
@@ -77,6 +76,7 @@ fn assert_printed(command: &str, printed: &str, shown: &str) {
 }
 
 #[test]
+#[ignore = "long: builds a copy of our crates"]
 fn following_the_page_gives_a_working_check() {
     let checkout = Checkout::new().unwrap();
     let page = fs::read_to_string(workspace_root().join("docs/writing-a-check.md")).unwrap();

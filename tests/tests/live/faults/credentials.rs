@@ -34,13 +34,11 @@ fn epochs(recorder: &Recorder) -> Any<Vec<Epoch>> {
     recorder.files()?.iter().map(|file| Epoch::read(file)).collect()
 }
 
-/// Duration of an epoch in seconds.
-fn lasted(epoch: &Epoch) -> f64 {
-    let time = |value: &serde_json::Value| {
-        value.as_str().and_then(|text| text.parse::<jiff::Timestamp>().ok()).unwrap_or_default()
-    };
-    let (start, end) = (time(&epoch.header()["start"]), time(&epoch.end()["end"]));
-    end.duration_since(start).as_secs_f64()
+/// The endpoints whose requests were waited out.
+fn timed_out(epoch: &Epoch) -> Vec<&'static str> {
+    let has_timeout =
+        |endpoint: &&str| epoch.captures(endpoint).any(|one| one["status"] == "timeout");
+    ["STATSZ", "VARZ", "CONNZ", "ROUTEZ", "LEAFZ", "JSZ"].into_iter().filter(has_timeout).collect()
 }
 
 /// A user with a JWT is revoked between two requests of an epoch, by new claims of its account.
@@ -78,7 +76,9 @@ fn a_revoked_user_is_named_and_causes_no_false_finding() -> Any<()> {
         assert!(!run.stderr.contains("eyJ"), "{version}: a token is shown: {}", run.stderr);
         let cut = epochs.iter().position(|epoch| epoch.end()["complete"] == false).ok_or("none")?;
         assert!(epochs[cut].replies("VARZ").count() > 0, "{version}: earlier replies are there");
-        assert!(lasted(&epochs[cut]) < 10.0, "{version}: {} s", lasted(&epochs[cut]));
+        // Only the requests that were under way can time out.
+        let waited = timed_out(&epochs[cut]);
+        assert!(waited.len() <= 1, "{version}: {waited:?}");
         let refused: Vec<&Epoch> =
             epochs.iter().filter(|epoch| epoch.replies("STATSZ").count() == 0).collect();
         assert!(!refused.is_empty(), "{version}");
@@ -86,7 +86,7 @@ fn a_revoked_user_is_named_and_causes_no_false_finding() -> Any<()> {
             let state = state(epoch);
             assert!(state.contains("refused the credentials"), "{version}: {state}");
             assert_eq!(epoch.end()["complete"], false, "{version}");
-            assert!(lasted(epoch) < 6.0, "{version}: {} s", lasted(epoch));
+            assert_eq!(timed_out(epoch), [""; 0], "{version}");
         }
         let judged = judge(&Recording::folder(recorder.folder.path()), &[]);
         assert_eq!(judged.all_findings(), [], "{version}");

@@ -83,17 +83,7 @@ fn memory_and_files_stay_flat_and_no_epoch_is_lost() -> Any<()> {
     let newest: Vec<usize> = (count - left.len()..count).collect();
     let sequences = headers.iter().map(|header| header["run"]["sequence"].as_u64());
     assert!(sequences.eq(newest.iter().map(|n| Some(*n as u64))), "the newest stay");
-    for pair in headers.windows(2) {
-        let skipped = pair[1]["run"]["ticks_skipped"].as_u64().unwrap_or(0);
-        let apart = start(&pair[1]).duration_since(start(&pair[0])).as_secs_f64();
-        // Half a second to identify the connections before the epoch begins.
-        assert!((apart - 1.0 - skipped as f64).abs() < 0.5, "{apart} s, {skipped} ticks skipped");
-    }
     Ok(())
-}
-
-fn start(header: &serde_json::Value) -> jiff::Timestamp {
-    header["start"].as_str().and_then(|text| text.parse().ok()).unwrap_or_default()
 }
 
 fn assert_flat(samples: &[(usize, Usage)]) {

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
+use nats_hindsight_analyzer::engine::VerdictRow;
 use nats_hindsight_tests::lattice::Lattice;
 use nats_hindsight_tests::recording::Recording;
 use nats_hindsight_tests::recording::prepared::{Prepared, open_bytes};
@@ -49,7 +50,21 @@ fn noticed(selection: &Selection, before: &Shown, after: &Judged) -> Vec<String>
     let blind = checks.filter(|check| !endpoints.iter().any(|endpoint| check.declares(endpoint)));
     let now = shown(after);
     let changed = blind.filter(|check| before.get(check.code) != now.get(check.code));
-    changed.map(|check| format!("{} reports something else", check.code)).collect()
+    let only_in = |these: &Shown, those: &Shown, code: &str| -> Vec<String> {
+        let parts = these.get(code).into_iter().flatten();
+        parts
+            .filter(|part| those.get(code).is_none_or(|all| !all.contains(part)))
+            .cloned()
+            .collect()
+    };
+    let describe = |code| {
+        format!(
+            "{code} reports {:?} instead of {:?}",
+            only_in(&now, before, code),
+            only_in(before, &now, code)
+        )
+    };
+    changed.map(|check| describe(check.code)).collect()
 }
 
 /// What a finding says by itself. Which other finding explains it depends on the other check.
@@ -60,6 +75,12 @@ fn without_causes(mut finding: Value) -> Value {
     finding
 }
 
+/// A check only says that it lacks a reply of a server. The engine chooses one of these reasons from all
+/// replies of the epoch (law 1): a leaf node that answered an account was "not asked", and without that
+/// answer it is "not included". So they count as one reason, for the same subjects in the same epochs.
+const BY_ROLL_CALL: [&str; 4] =
+    ["server_silent", "not_asked", "reply_unusable", "server_not_included"];
+
 /// What a reader sees of each check: findings, unknowns, denominators, unseen facets.
 type Shown = BTreeMap<&'static str, Vec<String>>;
 
@@ -67,12 +88,19 @@ fn shown(judged: &Judged) -> Shown {
     let mut all = Shown::new();
     for system in &judged.report.systems {
         let findings = system.findings.iter().map(|of| (of.code, without_causes(json!(of))));
-        let unknowns = system.unknowns.iter().map(|of| (of.code, json!(of)));
+        let unknowns = system.unknowns.iter().filter(|of| !BY_ROLL_CALL.contains(&of.reason));
+        let unknowns = unknowns.map(|of| (of.code, json!(of)));
         let totals = system.checks.iter().map(|of| (of.code, json!(of)));
         let unseen = system.unseen.iter().map(|of| (of.code, json!(of)));
         for (code, part) in findings.chain(unknowns).chain(totals).chain(unseen) {
             all.entry(code).or_default().push(part.to_string());
         }
+    }
+    let by_roll_call =
+        |row: &&VerdictRow| row.reason.is_some_and(|one| BY_ROLL_CALL.contains(&one));
+    for row in judged.log.iter().filter(by_roll_call) {
+        let part = format!("{:?} lacks a reply in epoch {}", row.subject, row.epoch);
+        all.entry(row.code).or_default().push(part);
     }
     all
 }

@@ -64,6 +64,11 @@ fn lost_replies_only_make_verdicts_unknown() {
 }
 
 #[test]
+fn lost_replies_of_leaf_nodes_that_answer_only_an_account_change_no_other_check() {
+    assert_law(lost::wrong, &["client-faults", "hung-afar"].map(str::to_owned), false, 100);
+}
+
+#[test]
 fn endpoints_that_were_never_asked_only_make_verdicts_unknown() {
     assert_law(unasked::wrong, &DISTINCT.map(str::to_owned), false, 100);
 }

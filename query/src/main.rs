@@ -18,7 +18,8 @@ use nats_hindsight_query::ask::{Answered, Format, ask, statements};
 use nats_hindsight_query::cluster::roles;
 use nats_hindsight_query::prompt::{Prompt, Typed, WELCOME};
 use nats_hindsight_query::session;
-use nats_hindsight_settings::{ConfigFile, SettingsError, files_read, own};
+use nats_hindsight_query::table::Rules;
+use nats_hindsight_settings::{Loader, SettingsError};
 use out::Out;
 
 /// An epoch consists of tens of thousands of short texts that one thread allocates and another
@@ -91,12 +92,15 @@ fn wrong(error: &SettingsError) -> DataFusionError {
 }
 
 async fn run(args: &Args) -> Result<u8> {
+    let mut loader = Loader::default();
     if let Some(folder) = &args.own_checks {
-        own::load(folder).map_err(|error| wrong(&error))?;
+        loader.own_checks(folder).map_err(|error| wrong(&error))?;
     }
     match &args.role {
         Some(Role::Scheduler(args)) => return roles::schedule(args).await.map(|()| 0),
-        Some(Role::Executor(args)) => return roles::execute(args).await.map(|()| 0),
+        Some(Role::Executor(args)) => {
+            return roles::execute_with(args, loader.rules().clone()).await.map(|()| 0);
+        }
         None => {}
     }
     if args.tables {
@@ -104,28 +108,36 @@ async fn run(args: &Args) -> Result<u8> {
         return Ok(0);
     }
     let (places, question) = args.places_and_question().map_err(DataFusionError::Configuration)?;
-    let config =
-        args.config.as_deref().map(ConfigFile::open).transpose().map_err(|error| wrong(&error))?;
-    let session = session::open(&places, config, args.scheduler.as_deref()).await?;
+    let config = args
+        .config
+        .as_deref()
+        .map(|path| loader.config(path))
+        .transpose()
+        .map_err(|error| wrong(&error))?;
+    let rules = Rules::of(loader.rules().clone(), config);
+    let mut inputs = Inputs::default();
+    inputs.add(loader.files().iter().chain(&args.file));
+    let session = session::open_with(&places, &rules, args.scheduler.as_deref()).await?;
     match question {
-        Some(question) => answer_all(args, &session, &question).await,
-        None if io::stdin().is_terminal() => converse(args, &session).await,
+        Some(question) => answer_all(args, &inputs, &session, &question).await,
+        None if io::stdin().is_terminal() => converse(args, &inputs, &session).await,
         None => {
             let mut question = String::new();
             io::stdin().read_to_string(&mut question)?;
-            answer_all(args, &session, &question).await
+            answer_all(args, &inputs, &session, &question).await
         }
     }
 }
 
 /// Answers all questions in a text, and says below each what it rests on.
-async fn answer_all(args: &Args, session: &SessionContext, text: &str) -> Result<u8> {
+async fn answer_all(
+    args: &Args,
+    inputs: &Inputs,
+    session: &SessionContext,
+    text: &str,
+) -> Result<u8> {
     let mut out = match &args.out {
-        Some(path) => {
-            let mut inputs = Inputs::default();
-            inputs.add(files_read().iter().chain(&args.file));
-            Out::file(path, &inputs)?
-        }
+        Some(path) => Out::file(path, inputs)?,
         None if args.format == Format::Parquet && io::stdout().is_terminal() => {
             let text = "Parquet is nothing to look at; name a file with --out".to_owned();
             return Err(DataFusionError::Configuration(text));
@@ -148,7 +160,7 @@ async fn answer_all(args: &Args, session: &SessionContext, text: &str) -> Result
 }
 
 /// Answers questions as they are typed.
-async fn converse(args: &Args, session: &SessionContext) -> Result<u8> {
+async fn converse(args: &Args, inputs: &Inputs, session: &SessionContext) -> Result<u8> {
     let failed = |error: rustyline::error::ReadlineError| DataFusionError::External(error.into());
     let mut prompt = Prompt::new().map_err(failed)?;
     say(WELCOME);
@@ -157,7 +169,7 @@ async fn converse(args: &Args, session: &SessionContext) -> Result<u8> {
             Typed::End => return Ok(0),
             Typed::Tables => write!(io::stdout(), "{}", list::described(&list::all()))?,
             Typed::Question(question) => {
-                if let Err(error) = answer_all(args, session, &question).await {
+                if let Err(error) = answer_all(args, inputs, session, &question).await {
                     say(&format!("error: {}", message(&error)));
                 }
             }

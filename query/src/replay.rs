@@ -21,8 +21,8 @@ use datafusion::physical_plan::{
 };
 use futures::StreamExt as _;
 use jiff::Timestamp;
+use nats_hindsight_analyzer::engine;
 use nats_hindsight_analyzer::settings::Settings;
-use nats_hindsight_analyzer::{engine, registry};
 use nats_hindsight_export::list::{self, Exported};
 use nats_hindsight_export::table::{Row, Value};
 use nats_hindsight_export::{ExportError, Options, Summary};
@@ -88,7 +88,7 @@ impl Replay {
     }
 
     fn options(&self, system: &Filed, settings: Settings) -> Options {
-        let mut checks = registry::all();
+        let mut checks = self.wanted.rules.checks.checks().to_vec();
         if let Some(codes) = &self.wanted.codes {
             checks.retain(|check| codes.contains(check.code));
         }

@@ -40,7 +40,18 @@ pub async fn open(
     settings: Option<ConfigFile>,
     scheduler: Option<&str>,
 ) -> Result<SessionContext> {
-    let rules = Rules::new(settings);
+    open_with(places, &Rules::new(settings), scheduler).await
+}
+
+/// The same with other checks than those of the process.
+///
+/// # Errors
+/// As for [`open`].
+pub async fn open_with(
+    places: &[String],
+    rules: &Rules,
+    scheduler: Option<&str>,
+) -> Result<SessionContext> {
     rules.settings()?;
     let runtime = runtime()?;
     let systems = systems::list(places, runtime.object_store_registry.as_ref()).await?;
@@ -59,7 +70,7 @@ pub async fn open(
     };
     let session = SessionContext::new_with_state(state);
     let systems = systems.into();
-    for table in Recorded::all(&systems, &rules) {
+    for table in Recorded::all(&systems, rules) {
         session.register_table(table.name().to_owned(), Arc::new(table))?;
     }
     Ok(session)

@@ -32,22 +32,31 @@ pub struct Rules {
     /// Digest of the checks. Another program may have others.
     digest: String,
     config: Option<ConfigFile>,
+    /// The checks of this program. They do not travel: an executor puts in its own.
+    #[serde(skip)]
+    pub(crate) checks: registry::Rules,
 }
 
 impl Rules {
-    /// The checks of this program, with the settings of a file.
+    /// The checks of this process, with the settings of a file.
     pub fn new(config: Option<ConfigFile>) -> Self {
-        Self { digest: registry::digest(), config }
+        Self::of(registry::Rules::of_process(), config)
+    }
+
+    /// These checks, with the settings of a file.
+    pub fn of(checks: registry::Rules, config: Option<ConfigFile>) -> Self {
+        Self { digest: checks.digest(), config, checks }
     }
 
     /// The settings, if this program has the same checks.
     pub(crate) fn settings(&self) -> Result<Settings> {
-        if self.digest != registry::digest() {
+        if self.digest != self.checks.digest() {
             let text = "this program has other checks than the one that asks: run the same version \
                         of hindsight-query everywhere, with the same --own-checks";
             return Err(DataFusionError::Execution(text.to_owned()));
         }
-        let settings = self.config.as_ref().map(ConfigFile::settings).transpose();
+        let settings =
+            self.config.as_ref().map(|config| config.settings_for(&self.checks)).transpose();
         let settings = settings.map_err(|error| DataFusionError::Configuration(error.to_string()));
         settings.map(Option::unwrap_or_default)
     }

@@ -39,6 +39,7 @@
 //! many systems.
 
 pub mod aliases;
+pub mod checks;
 pub mod engine;
 pub mod inventory;
 pub mod listing;
@@ -47,7 +48,6 @@ pub mod registry;
 pub mod schema;
 pub mod survey;
 
-pub use nats_hindsight_checks as checks;
 pub use nats_hindsight_model::intake::{Source, open};
 pub use nats_hindsight_snapshot::format::Limits;
 pub use nats_hindsight_verdict::{check, plain, report, settings, verdict, words};

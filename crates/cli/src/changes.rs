@@ -14,7 +14,7 @@ use nats_hindsight_changes::timeline::{Happened, Kind, timeline};
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::{json, markdown};
 use nats_hindsight_settings::time::Time;
-use nats_hindsight_settings::{self as settings, value};
+use nats_hindsight_settings::{Loader, value};
 
 use crate::error::{CliError, print_message};
 use crate::finding_id;
@@ -75,8 +75,8 @@ fn duration(text: &str) -> Result<SignedDuration, String> {
     value::duration_ms(text).map(SignedDuration::from_millis)
 }
 
-pub(crate) fn show_timeline(args: &TimelineArgs) -> Result<ExitCode, CliError> {
-    let options = settings::options(args.config.as_deref())?;
+pub(crate) fn show_timeline(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, CliError> {
+    let options = loader.options(args.config.as_deref(), &[])?;
     let intake = sources::open(&args.sources)?;
     let progress = Progress::count("judging");
     let all = timeline(&intake, options, &|done, total| progress.show(done as u64, total as u64));
@@ -164,8 +164,8 @@ fn place(argument: &OsString) -> Result<(OsString, [Option<Time>; 2]), CliError>
     }
 }
 
-pub(crate) fn show_diff(args: &DiffArgs) -> Result<ExitCode, CliError> {
-    let options = settings::options(args.config.as_deref())?;
+pub(crate) fn show_diff(args: &DiffArgs, mut loader: Loader) -> Result<ExitCode, CliError> {
+    let options = loader.options(args.config.as_deref(), &[])?;
     let moments = |argument: &OsString| {
         let (path, [from, to]) = place(argument)?;
         let intake = sources::open_paths(&[path])?;

@@ -4,7 +4,8 @@ use std::process::ExitCode;
 
 use clap::{Args, ValueEnum};
 use nats_hindsight_analyzer::check::Check;
-use nats_hindsight_analyzer::{aliases, listing, registry};
+use nats_hindsight_analyzer::registry::Rules;
+use nats_hindsight_analyzer::{aliases, listing};
 use nats_hindsight_render::{json, page};
 use nats_hindsight_settings::names;
 
@@ -48,11 +49,11 @@ pub(crate) struct ExplainArgs {
 }
 
 /// Lists all checks.
-pub(crate) fn list(args: &ChecksArgs) -> Result<ExitCode, CliError> {
-    let checks = registry::all();
+pub(crate) fn list(args: &ChecksArgs, rules: &Rules) -> Result<ExitCode, CliError> {
+    let checks = rules.checks();
     let text = match args.format {
-        Format::Json => json::render(&listing::rows(&checks)),
-        Format::Text => table(&checks),
+        Format::Json => json::render(&listing::rows(checks)),
+        Format::Text => table(checks),
     };
     print_plain(&text)?;
     Ok(ExitCode::SUCCESS)
@@ -81,8 +82,8 @@ fn table(checks: &[&'static Check]) -> String {
 }
 
 /// Prints the pages of the checks that a name stands for.
-pub(crate) fn explain(args: &ExplainArgs) -> Result<ExitCode, CliError> {
-    let checks = names::checks(&args.check).map_err(CliError::Usage)?;
+pub(crate) fn explain(args: &ExplainArgs, rules: &Rules) -> Result<ExitCode, CliError> {
+    let checks = names::checks_in(rules, &args.check).map_err(CliError::Usage)?;
     let pages: Vec<String> = checks.iter().map(|check| page::check(check)).collect();
     print_plain(&pages.join("\n"))?;
     Ok(ExitCode::SUCCESS)

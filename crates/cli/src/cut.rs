@@ -6,6 +6,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use nats_hindsight_analyzer::engine::{Options, analyze};
+use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::{Finding, Report};
 use nats_hindsight_analyzer::survey;
 use nats_hindsight_files::NewFile;
@@ -43,7 +44,7 @@ pub(crate) struct CutArgs {
     out: PathBuf,
 }
 
-pub(crate) fn run(args: &CutArgs) -> Result<ExitCode, CliError> {
+pub(crate) fn run(args: &CutArgs, rules: &Rules) -> Result<ExitCode, CliError> {
     interrupt::discard_output_on_signal()?;
     let mut intake = sources::open(&args.sources)?;
     let all = intake.epochs.len();
@@ -54,7 +55,7 @@ pub(crate) fn run(args: &CutArgs) -> Result<ExitCode, CliError> {
     let bounds = Bounds::options(args.from.as_ref(), args.to.as_ref());
     let range = bounds.select(&range::starts(&intake))?;
     if let Some(id) = &args.finding {
-        shrink(&mut intake, id)?;
+        shrink(&mut intake, id, rules)?;
     }
     intake.epochs.retain(|epoch| range.contains(epoch.start()));
     if intake.epochs.is_empty() {
@@ -91,11 +92,11 @@ fn findings(report: &Report) -> impl Iterator<Item = &Finding> {
 }
 
 /// Leaves out epochs as long as the finding is still found: first large parts, then smaller ones.
-fn shrink(intake: &mut Intake, id: &str) -> Result<(), CliError> {
-    let report = judge(intake, &Options::default())?;
+fn shrink(intake: &mut Intake, id: &str, rules: &Rules) -> Result<(), CliError> {
+    let mut options = Options { checks: rules.checks().to_vec(), ..Options::default() };
+    let report = judge(intake, &options)?;
     let id = finding_id::resolve(id, findings(&report).map(|finding| finding.id.as_str()))?;
     let Some(wanted) = findings(&report).find(|finding| finding.id == id) else { return Ok(()) };
-    let mut options = Options::default();
     options.checks.retain(|check| check.code == wanted.code);
     let shows = |intake: &Intake| -> Result<bool, CliError> {
         let report = judge(intake, &options)?;

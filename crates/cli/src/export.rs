@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use clap::{Args, ValueEnum};
 use nats_hindsight_export::output::{self, Files};
 use nats_hindsight_export::{ExportError, Summary, list};
-use nats_hindsight_settings as settings;
+use nats_hindsight_settings::Loader;
 
 use crate::error::{CliError, print_message};
 use crate::output::print_plain;
@@ -80,7 +80,7 @@ impl From<Format> for output::Format {
 }
 
 /// Writes the tables, and says on standard error what they lack.
-pub(crate) fn run(args: &ExportArgs) -> Result<ExitCode, CliError> {
+pub(crate) fn run(args: &ExportArgs, mut loader: Loader) -> Result<ExitCode, CliError> {
     let tables = list::named(&args.table).map_err(|unknown| {
         let known: Vec<String> = list::all().into_iter().map(|one| one.table.name).collect();
         CliError::Usage(format!("there is no table {unknown}; there are {}", known.join(", ")))
@@ -88,7 +88,7 @@ pub(crate) fn run(args: &ExportArgs) -> Result<ExitCode, CliError> {
     let Some(out) = &args.out else {
         return print_plain(&list::described(&tables)).map(|()| ExitCode::SUCCESS);
     };
-    let judging = settings::options(args.config.as_deref())?;
+    let judging = loader.options(args.config.as_deref(), &[])?;
     let options = nats_hindsight_export::Options { judging, name: args.name.clone() };
     let failed = results::failed(out);
     interrupt::discard_output_on_signal()?;

@@ -3,7 +3,8 @@
 use std::process::ExitCode;
 
 use clap::{Args, ValueEnum};
-use nats_hindsight_analyzer::{registry, survey};
+use nats_hindsight_analyzer::registry::Rules;
+use nats_hindsight_analyzer::survey;
 use nats_hindsight_render::{json, text};
 
 use crate::error::{CliError, print_message};
@@ -41,12 +42,12 @@ enum Format {
 }
 
 /// Surveys the recordings.
-pub(crate) fn run(args: &InspectArgs, color: Color) -> Result<ExitCode, CliError> {
+pub(crate) fn run(args: &InspectArgs, rules: &Rules, color: Color) -> Result<ExitCode, CliError> {
     let intake = sources::open(&args.sources)?;
     let survey = {
         let progress = Progress::count("looking");
         let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
-        survey::survey(&intake, &registry::all(), &show)?
+        survey::survey(&intake, rules.checks(), &show)?
     };
     print(color, |style| match args.format {
         Format::Text => text::survey(&survey, style),

@@ -34,7 +34,7 @@ use std::process::ExitCode;
 use clap::{CommandFactory as _, Parser as _};
 use mimalloc::MiMalloc;
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_settings::own;
+use nats_hindsight_settings::Loader;
 
 use args::{Cli, Command};
 use error::CliError;
@@ -86,25 +86,26 @@ fn refuse(error: &clap::Error) -> ExitCode {
 }
 
 fn run(cli: Cli) -> Result<ExitCode, CliError> {
+    let mut loader = Loader::default();
     if let Some(folder) = &cli.own_checks {
-        own::load(folder)?;
+        loader.own_checks(folder)?;
     }
     match cli.command {
         Command::Collect(args) => Ok(collect::run(*args)),
-        Command::Watch(args) => watch::run(*args),
-        Command::Gate(args) => gate::run(*args),
-        Command::Analyze(args) => analyze::run(&args, cli.color),
-        Command::Inspect(args) => inspect::run(&args, cli.color),
+        Command::Watch(args) => watch::run(*args, loader),
+        Command::Gate(args) => gate::run(*args, loader),
+        Command::Analyze(args) => analyze::run(&args, loader, cli.color),
+        Command::Inspect(args) => inspect::run(&args, loader.rules(), cli.color),
         Command::Inventory(args) => inventory::run(&args),
-        Command::Timeline(args) => changes::show_timeline(&args),
-        Command::Diff(args) => changes::show_diff(&args),
-        Command::Cut(args) => cut::run(&args),
-        Command::Export(args) => export::run(&args),
+        Command::Timeline(args) => changes::show_timeline(&args, loader),
+        Command::Diff(args) => changes::show_diff(&args, loader),
+        Command::Cut(args) => cut::run(&args, loader.rules()),
+        Command::Export(args) => export::run(&args, loader),
         Command::Query { arguments } => query::run(arguments, cli.own_checks),
-        Command::Test(args) => test::run(&args, cli.own_checks.as_deref()),
-        Command::Checks(args) => checks::list(&args),
-        Command::Explain(args) => checks::explain(&args),
-        Command::Completions { shell } => completions::write(shell, Cli::command()),
+        Command::Test(args) => test::run(&args, &loader, cli.own_checks.as_deref()),
+        Command::Checks(args) => checks::list(&args, loader.rules()),
+        Command::Explain(args) => checks::explain(&args, loader.rules()),
+        Command::Completions { shell } => completions::write(shell, loader.rules(), Cli::command()),
         Command::Man(args) => manual::write(&args, Cli::command()),
     }
 }

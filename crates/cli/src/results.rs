@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 
 use nats_hindsight_files::{Access, Inputs, NewFile, commit_all};
 use nats_hindsight_model::intake::Intake;
-use nats_hindsight_settings::files_read;
 
 use crate::error::CliError;
 
@@ -15,12 +14,11 @@ pub(crate) fn recorded_in(intake: &Intake) -> impl Iterator<Item = PathBuf> {
     intake.inputs.iter().map(|input| &input.path).chain(unread).map(PathBuf::from)
 }
 
-/// Refuses destinations that are inputs, or the configuration or an own check of this run.
+/// Refuses destinations that are inputs of this run.
 pub(crate) fn protect<'a>(
-    mut inputs: Inputs,
+    inputs: &Inputs,
     destinations: impl IntoIterator<Item = &'a Path>,
 ) -> Result<(), CliError> {
-    inputs.add(files_read());
     destinations.into_iter().try_for_each(|path| inputs.protect(path).map_err(failed(path)))
 }
 

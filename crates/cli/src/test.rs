@@ -13,6 +13,7 @@ use nats_hindsight_cases::recording;
 use nats_hindsight_cases::workers::on_all_cores;
 use nats_hindsight_files::Inputs;
 use nats_hindsight_render::junit::xml;
+use nats_hindsight_settings::Loader;
 
 use crate::error::{CliError, print_message};
 use crate::output::{Format, print_plain};
@@ -62,13 +63,17 @@ pub(crate) struct TestArgs {
 /// A case, and what is wrong with it.
 type Ran<'a> = (&'a Case, Vec<Wrong>);
 
-pub(crate) fn run(args: &TestArgs, own_checks: Option<&Path>) -> Result<ExitCode, CliError> {
+pub(crate) fn run(
+    args: &TestArgs,
+    loader: &Loader,
+    own_checks: Option<&Path>,
+) -> Result<ExitCode, CliError> {
     if let Some(other) = &args.compare {
         return compare::run(other, own_checks, &args.folders, args.format);
     }
     let mut cases = Vec::new();
     for folder in &args.folders {
-        let found = cases::find(folder).map_err(|error| {
+        let found = cases::find_with(folder, loader.rules()).map_err(|error| {
             CliError::Usage(format!("cannot read cases in {}: {error}", folder.display()))
         })?;
         cases.extend(found);
@@ -85,7 +90,8 @@ pub(crate) fn run(args: &TestArgs, own_checks: Option<&Path>) -> Result<ExitCode
     }
     let mut inputs = Inputs::default();
     inputs.add(cases.iter().map(|case| &case.path));
-    results::protect(inputs, args.junit.as_deref())?;
+    inputs.add(loader.files());
+    results::protect(&inputs, args.junit.as_deref())?;
     interrupt::discard_output_on_signal()?;
     let ran = run_all(&cases);
     let mut failed = 0;

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use nats_hindsight_analyzer::check::Check;
+use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::{Report, Severity, Subject, SystemReport};
-use nats_hindsight_analyzer::{plain, registry, words};
+use nats_hindsight_analyzer::{plain, words};
 use nats_hindsight_snapshot::hex;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
@@ -23,7 +24,12 @@ const DESCRIPTION: usize = 1000;
 /// Code scanning makes an open alert of every result, so only open findings are results. Those that
 /// are over are in the run's property `endedResults`.
 pub fn render(report: &Report) -> String {
-    let checks = registry::all();
+    render_with(report, &Rules::of_process())
+}
+
+/// The same for a report of other rules than those of the process.
+pub fn render_with(report: &Report, rules: &Rules) -> String {
+    let checks = rules.checks();
     let rules: Vec<Value> = checks.iter().map(|check| rule(check)).collect();
     let (open, ended): (Vec<_>, Vec<_>) =
         rows(report).partition(|row| row.finding.closed.is_none());
@@ -33,9 +39,9 @@ pub fn render(report: &Report) -> String {
         "version": "2.1.0",
         "runs": [{
             "tool": { "driver": { "name": "hindsight", "version": report.tool, "rules": rules } },
-            "results": results(&open, &checks),
+            "results": results(&open, checks),
             "invocations": [invocation(report)],
-            "properties": { "headlines": headlines, "endedResults": results(&ended, &checks) },
+            "properties": { "headlines": headlines, "endedResults": results(&ended, checks) },
         }],
     }))
 }

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use nats_hindsight_analyzer::check::Check;
 use nats_hindsight_analyzer::inventory::Inventory;
+use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::Severity;
 use nats_hindsight_analyzer::settings::{Accepted, Mix, Pattern, Retired, Setting, Settings};
 use serde::Deserialize as _;
@@ -35,11 +36,16 @@ impl Mistake {
 }
 
 /// Adds the configuration to the settings.
-pub(crate) fn read(path: &str, text: &str, settings: &mut Settings) -> Result<(), ConfigError> {
+pub(crate) fn read(
+    path: &str,
+    text: &str,
+    rules: &Rules,
+    settings: &mut Settings,
+) -> Result<(), ConfigError> {
     let root = DeTable::parse(text).map_err(|error| ConfigError::of_toml(path, text, &error))?;
     root.get_ref()
         .iter()
-        .try_for_each(|(key, value)| section(key, value, settings))
+        .try_for_each(|(key, value)| section(key, value, rules, settings))
         .map_err(|mistake| ConfigError::new(path, text, mistake.span, mistake.why))
 }
 
@@ -49,11 +55,16 @@ pub(crate) fn own_checks(text: &str) -> Option<String> {
     root.get_ref().get("own_checks")?.get_ref().as_str().map(str::to_owned)
 }
 
-fn section(key: &Key<'_>, value: &Value<'_>, settings: &mut Settings) -> Result<(), Mistake> {
+fn section(
+    key: &Key<'_>,
+    value: &Value<'_>,
+    rules: &Rules,
+    settings: &mut Settings,
+) -> Result<(), Mistake> {
     match key.get_ref().as_ref() {
-        "checks" => checks(value, settings),
+        "checks" => checks(value, rules, settings),
         "accepted" => entries(value, |entry| {
-            settings.exceptions.accepted.push(accepted(entry)?);
+            settings.exceptions.accepted.push(accepted(entry, rules)?);
             Ok(())
         }),
         "retired" => entries(value, |entry| {
@@ -87,10 +98,10 @@ fn section(key: &Key<'_>, value: &Value<'_>, settings: &mut Settings) -> Result<
 }
 
 /// Reads `[checks.CODE]`, by code or slug.
-fn checks(value: &Value<'_>, settings: &mut Settings) -> Result<(), Mistake> {
+fn checks(value: &Value<'_>, rules: &Rules, settings: &mut Settings) -> Result<(), Mistake> {
     let mut seen: Vec<&'static str> = Vec::new();
     for (key, value) in table(value)? {
-        let check = names::check(key.get_ref()).map_err(|why| Mistake::at(key, why))?;
+        let check = names::check(rules, key.get_ref()).map_err(|why| Mistake::at(key, why))?;
         if seen.contains(&check.code) {
             let why = format!("{} is set twice, by code and by slug", check.code);
             return Err(Mistake::at(key, why));
@@ -172,10 +183,10 @@ fn entries(
 }
 
 /// Reads a finding that somebody accepts: of which check, about whom, why, who said so and until when.
-fn accepted(entry: &Value<'_>) -> Result<Accepted, Mistake> {
+fn accepted(entry: &Value<'_>, rules: &Rules) -> Result<Accepted, Mistake> {
     only(entry, ACCEPTED)?;
     let check = get(entry, "check").ok_or_else(|| missing(entry, "check"))?;
-    let code = names::check(&string(check)?).map_err(|why| Mistake::at(check, why))?.code;
+    let code = names::check(rules, &string(check)?).map_err(|why| Mistake::at(check, why))?.code;
     let mut reason = required(entry, "reason")?;
     if let Some(owner) = get(entry, "owner") {
         reason = format!("{reason} ({})", string(owner)?);

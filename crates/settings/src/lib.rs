@@ -1,26 +1,31 @@
 //! Settings: the defaults, then the file given with `--config`, then options.
 //!
 //! A configuration file is read only if an option names it, never from a bundle.
+//!
+//! [`Loader`] reads all that a run needs into a value. [`load`], [`options`] and [`ConfigFile::open`]
+//! add own checks to the rules of the whole process instead.
 
 mod config;
 mod excerpt;
 mod file;
+mod loader;
 pub mod names;
 pub mod own;
 pub mod size;
 pub mod time;
 pub mod value;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use nats_hindsight_analyzer::engine::Options;
+use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::ConfigUsed;
 use nats_hindsight_analyzer::settings::Settings;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 pub use excerpt::ConfigError;
-pub use file::files_read;
+pub use loader::Loader;
 
 /// Why settings cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -49,28 +54,40 @@ pub struct ConfigFile {
 }
 
 impl ConfigFile {
-    /// Reads a file, and declares the checks in the folder that it names.
+    /// Reads a file, and adds the checks in the folder that it names to the rules of the process.
     ///
     /// # Errors
     /// If one of them cannot be read, or a check has a mistake.
     pub fn open(path: &Path) -> Result<Self, SettingsError> {
+        let (config, own_checks) = Self::read(path)?;
+        own_checks.as_deref().map(own::load).transpose()?;
+        Ok(config)
+    }
+
+    /// The file, and its folder of own checks. These are read first, because other sections may name them.
+    fn read(path: &Path) -> Result<(Self, Option<PathBuf>), SettingsError> {
         let shown = path.display().to_string();
         let text = file::read(path)
             .map_err(|source| SettingsError::Unreadable { path: shown.clone(), source })?;
-        // Other sections may name these checks.
-        if let Some(folder) = config::own_checks(&text) {
-            own::load(&path.with_file_name(folder))?;
-        }
-        Ok(Self { path: shown, text })
+        let own_checks = config::own_checks(&text).map(|folder| path.with_file_name(folder));
+        Ok((Self { path: shown, text }, own_checks))
     }
 
-    /// The settings in it.
+    /// The settings in it, for the rules of the process.
     ///
     /// # Errors
     /// The first mistake.
     pub fn settings(&self) -> Result<Settings, ConfigError> {
+        self.settings_for(&Rules::of_process())
+    }
+
+    /// The settings in it, for these rules.
+    ///
+    /// # Errors
+    /// The first mistake.
+    pub fn settings_for(&self, rules: &Rules) -> Result<Settings, ConfigError> {
         let mut settings = Settings::default();
-        config::read(&self.path, &self.text, &mut settings)?;
+        config::read(&self.path, &self.text, rules, &mut settings)?;
         let digest = format!("sha256:{:x}", Sha256::digest(self.text.as_bytes()));
         settings.config.push(ConfigUsed { path: self.path.clone(), digest });
         Ok(settings)
@@ -82,12 +99,19 @@ impl ConfigFile {
 /// # Errors
 /// The first mistake.
 pub fn load(config: Option<&Path>, set: &[String]) -> Result<Settings, SettingsError> {
-    let mut settings = match config {
-        Some(path) => ConfigFile::open(path)?.settings()?,
-        None => Settings::default(),
-    };
+    let config = config.map(ConfigFile::open).transpose()?;
+    settings_with(&Rules::of_process(), config.as_ref(), set)
+}
+
+fn settings_with(
+    rules: &Rules,
+    config: Option<&ConfigFile>,
+    set: &[String],
+) -> Result<Settings, SettingsError> {
+    let mut settings =
+        config.map(|config| config.settings_for(rules)).transpose()?.unwrap_or_default();
     for argument in set {
-        set_one(argument, &mut settings)
+        set_one(argument, rules, &mut settings)
             .map_err(|why| SettingsError::Set { argument: argument.clone(), why })?;
     }
     Ok(settings)
@@ -102,14 +126,14 @@ pub fn options(config: Option<&Path>) -> Result<Options, SettingsError> {
 }
 
 /// Applies one `CODE.key=value`.
-fn set_one(argument: &str, settings: &mut Settings) -> Result<(), String> {
+fn set_one(argument: &str, rules: &Rules, settings: &mut Settings) -> Result<(), String> {
     let (name, text) = argument
         .split_once('=')
         .ok_or("write it as CODE.key=value, such as SERVER_002.recent=30min")?;
     let (check, key) = name
         .split_once('.')
         .ok_or("the key is missing: write it as CODE.key=value, such as SERVER_002.recent=30min")?;
-    let check = names::check(check)?;
+    let check = names::check(rules, check)?;
     let threshold = names::threshold(check, key.trim())?;
     let value = value::threshold(text, threshold.default)?;
     settings.thresholds.insert((check.code.to_owned(), threshold.key.to_owned()), value);

@@ -6,44 +6,69 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::{fs, io};
 
+use nats_hindsight_analyzer::check::Check;
 use nats_hindsight_analyzer::checks::own::{Declaration, Mistake, declare};
+use nats_hindsight_analyzer::registry::Rules;
 use toml::de::DeTable;
 
 use crate::excerpt::ConfigError;
 use crate::{SettingsError, file};
 
-/// Adds the checks in a folder to the rules. A folder that both an option and the configuration name counts
-/// once.
+/// The checks in a folder, to be added to `Options::checks`.
+///
+/// # Errors
+/// If a file cannot be read, or a check has a mistake.
+pub fn read(folder: &Path) -> Result<Vec<&'static Check>, SettingsError> {
+    let (mut rules, mut checks) = (Rules::default(), Vec::new());
+    each(folder, &mut |declared| rules.declare(declared).map(|check| checks.push(check)))?;
+    Ok(checks)
+}
+
+/// Adds the checks in a folder to the rules of the whole process, unless it was loaded before.
+/// [`read`] and [`Loader`](crate::Loader) leave the process as it is.
 pub fn load(folder: &Path) -> Result<(), SettingsError> {
     static LOADED: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
-    let unreadable = |source| SettingsError::Own { path: folder.display().to_string(), source };
-    let whole = folder.canonicalize().map_err(unreadable)?;
-    if !LOADED.lock().unwrap_or_else(PoisonError::into_inner).insert(whole) {
-        return Ok(());
-    }
-    let paths = fs::read_dir(folder).map_err(unreadable)?;
-    let paths = paths.map(|entry| entry.map(|entry| entry.path()));
-    let mut paths = paths.collect::<io::Result<Vec<_>>>().map_err(unreadable)?;
-    paths.retain(|path| path.extension().is_some_and(|extension| extension == "toml"));
-    paths.sort();
-    if paths.is_empty() {
-        let none = io::Error::other("there is no .toml file in it");
-        return Err(unreadable(none));
-    }
-    for path in paths {
-        let shown = path.display().to_string();
-        let text = file::read(&path)
-            .map_err(|source| SettingsError::Own { path: shown.clone(), source })?;
-        read(&shown, &text)?;
+    if LOADED.lock().unwrap_or_else(PoisonError::into_inner).insert(canonical(folder)?) {
+        each(folder, &mut declare)?;
     }
     Ok(())
 }
 
-fn read(path: &str, text: &str) -> Result<(), ConfigError> {
-    let declared: Declaration =
-        toml::from_str(text).map_err(|error| ConfigError::of_toml(path, text, &error))?;
-    declare(&declared)
-        .map_err(|mistake| ConfigError::new(path, text, place(text, &mistake), mistake.why))
+pub(crate) fn canonical(folder: &Path) -> Result<PathBuf, SettingsError> {
+    folder.canonicalize().map_err(unreadable(folder))
+}
+
+/// Passes each declaration in a folder to `declare`, in the order of the file names, and returns the files.
+pub(crate) fn each(
+    folder: &Path,
+    declare: &mut dyn FnMut(&Declaration) -> Result<(), Mistake>,
+) -> Result<Vec<PathBuf>, SettingsError> {
+    let files = files(folder).map_err(unreadable(folder))?;
+    for path in &files {
+        let text = file::read(path).map_err(unreadable(path))?;
+        let shown = path.display().to_string();
+        let declared: Declaration =
+            toml::from_str(&text).map_err(|error| ConfigError::of_toml(&shown, &text, &error))?;
+        declare(&declared).map_err(|mistake| {
+            ConfigError::new(&shown, &text, place(&text, &mistake), mistake.why)
+        })?;
+    }
+    Ok(files)
+}
+
+fn files(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let paths = fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path()));
+    let mut paths = paths.collect::<io::Result<Vec<_>>>()?;
+    paths.retain(|path| path.extension().is_some_and(|extension| extension == "toml"));
+    if paths.is_empty() {
+        return Err(io::Error::other("there is no .toml file in it"));
+    }
+    paths.sort();
+    Ok(paths)
+}
+
+fn unreadable(path: &Path) -> impl Fn(io::Error) -> SettingsError {
+    move |source| SettingsError::Own { path: path.display().to_string(), source }
 }
 
 /// The place of a mistake in its file. With escapes in the value it is the whole value.

@@ -1,3 +1,4 @@
+use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::Severity;
 use nats_hindsight_analyzer::settings::{Setting, Settings};
 
@@ -11,7 +12,7 @@ pub(crate) fn seeded() -> proptest::test_runner::Config {
 
 fn read(text: &str) -> Result<Settings, String> {
     let mut settings = Settings::default();
-    config::read("hindsight.toml", text, &mut settings)
+    config::read("hindsight.toml", text, &Rules::default(), &mut settings)
         .map(|()| settings)
         .map_err(|error| format!("{error}\n{}", error.excerpt()))
 }
@@ -97,7 +98,7 @@ fn a_mistake_shows_the_line_and_marks_the_place() {
 #[test]
 fn options_set_thresholds() {
     let mut settings = Settings::default();
-    set_one("server-version-mismatch.recent=3s", &mut settings).unwrap();
+    set_one("server-version-mismatch.recent=3s", &Rules::default(), &mut settings).unwrap();
     let recent = ("SERVER_002".to_owned(), "recent".to_owned());
     assert_eq!(settings.thresholds.get(&recent), Some(&Setting::Duration(3_000)));
     for (argument, wanted) in [
@@ -107,7 +108,7 @@ fn options_set_thresholds() {
         ("SERVER_002.recnt=3s", "did you mean `recent`?"),
         ("SERVER_002.recent=soon", "is not a duration"),
     ] {
-        let said = set_one(argument, &mut settings).unwrap_err();
+        let said = set_one(argument, &Rules::default(), &mut settings).unwrap_err();
         assert!(said.contains(wanted), "{wanted}\n{said}");
     }
 }

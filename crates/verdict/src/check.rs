@@ -2,6 +2,7 @@
 
 use std::any::Any;
 use std::fmt;
+use std::panic::RefUnwindSafe;
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::rows::Declared;
@@ -61,6 +62,20 @@ impl Check {
         matches!(&self.scan, Scan::Follow(follow) if follow.settings)
     }
 
+    /// What a file declared, if the check comes from one.
+    #[doc(hidden)]
+    pub fn definition(&self) -> Option<&'static dyn Any> {
+        match &self.scan {
+            Scan::Follow(follow) => follow.definition.map(|definition| definition as &dyn Any),
+            Scan::Epoch(_) => None,
+        }
+    }
+
+    /// Whether a file declared it.
+    pub fn is_declared(&self) -> bool {
+        self.definition().is_some()
+    }
+
     /// The columns of rows that it reads.
     pub fn columns(&self) -> &'static [&'static Declared] {
         match &self.scan {
@@ -115,6 +130,7 @@ impl Scan {
             ledger: T::LEDGER,
             told_by: T::TOLD_BY,
             columns: T::COLUMNS,
+            definition: None,
         })
     }
 }
@@ -176,6 +192,9 @@ pub struct SequenceCheck {
     pub told_by: &'static [&'static str],
     #[doc(hidden)]
     pub columns: &'static [&'static Declared],
+    /// The conditions of a declared check. All declared checks on one table share their functions.
+    #[doc(hidden)]
+    pub definition: Option<&'static (dyn Any + Sync + Send + RefUnwindSafe)>,
 }
 
 fn judge<T: Follow>(state: &mut dyn Any, facts: &dyn Any, out: &mut Judging<'_>) {

@@ -8,6 +8,7 @@ use std::fmt;
 
 use jiff::Timestamp;
 
+use crate::check::Check;
 use crate::inventory::Inventory;
 use crate::report::{ConfigUsed, Severity, Subject, fingerprint};
 
@@ -147,20 +148,20 @@ impl Settings {
 /// Thresholds and exceptions in force for one check.
 #[derive(Clone, Copy, Debug)]
 pub struct CheckSettings<'a> {
-    code: &'static str,
+    check: &'static Check,
     settings: &'a Settings,
 }
 
 impl<'a> CheckSettings<'a> {
     #[doc(hidden)]
-    pub fn new(code: &'static str, settings: &'a Settings) -> Self {
-        Self { code, settings }
+    pub fn new(check: &'static Check, settings: &'a Settings) -> Self {
+        Self { check, settings }
     }
 
-    /// Code of the check.
+    /// The check that judges.
     #[doc(hidden)]
-    pub fn code(&self) -> &'static str {
-        self.code
+    pub fn check(&self) -> &'static Check {
+        self.check
     }
 
     /// Milliseconds of a threshold in time.
@@ -170,7 +171,7 @@ impl<'a> CheckSettings<'a> {
 
     /// Value of a threshold that is a number: a count, percent, bytes or events per second.
     pub fn count(&self, threshold: &Threshold) -> u64 {
-        self.settings.threshold(self.code, threshold).number()
+        self.settings.threshold(self.check.code, threshold).number()
     }
 
     /// What should be there.

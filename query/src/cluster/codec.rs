@@ -13,6 +13,7 @@ use datafusion::logical_expr::{Extension, LogicalPlan};
 use datafusion::physical_plan::ExecutionPlan;
 use datafusion_proto::logical_plan::LogicalExtensionCodec;
 use datafusion_proto::physical_plan::{PhysicalExtensionCodec, PhysicalProtoConverterExtension};
+use nats_hindsight_analyzer::registry;
 use nats_hindsight_export::list;
 use serde::{Deserialize, Serialize};
 
@@ -108,7 +109,17 @@ impl LogicalExtensionCodec for Logical {
 
 /// What is wanted of the recordings, from scheduler to executor.
 #[derive(Debug, Default)]
-pub(crate) struct Physical(BallistaPhysicalExtensionCodec);
+pub(crate) struct Physical {
+    ballista: BallistaPhysicalExtensionCodec,
+    /// What the plans that arrive here are judged with.
+    checks: registry::Rules,
+}
+
+impl Physical {
+    pub(crate) fn new(checks: registry::Rules) -> Self {
+        Self { checks, ballista: BallistaPhysicalExtensionCodec::default() }
+    }
+}
 
 impl PhysicalExtensionCodec for Physical {
     fn try_decode(
@@ -119,8 +130,11 @@ impl PhysicalExtensionCodec for Physical {
         converter: &dyn PhysicalProtoConverterExtension,
     ) -> Result<Arc<dyn ExecutionPlan>> {
         match (decode::<Wanted>(bytes)?, inputs) {
-            (Some(wanted), [input]) => Ok(Arc::new(Replay::new(wanted, Arc::clone(input))?)),
-            _ => self.0.try_decode(bytes, inputs, context, converter),
+            (Some(mut wanted), [input]) => {
+                wanted.rules.checks = self.checks.clone();
+                Ok(Arc::new(Replay::new(wanted, Arc::clone(input))?))
+            }
+            _ => self.ballista.try_decode(bytes, inputs, context, converter),
         }
     }
 
@@ -132,7 +146,7 @@ impl PhysicalExtensionCodec for Physical {
     ) -> Result<()> {
         match node.downcast_ref::<Replay>() {
             Some(replay) => encode(&replay.wanted, to),
-            None => self.0.try_encode(node, to, converter),
+            None => self.ballista.try_encode(node, to, converter),
         }
     }
 }

@@ -13,7 +13,9 @@ use ballista_scheduler::scheduler_process::start_server;
 use datafusion::error::{DataFusionError, Result};
 use datafusion::execution::SessionStateBuilder;
 use datafusion::execution::runtime_env::RuntimeEnvBuilder;
+use nats_hindsight_analyzer::registry::Rules;
 
+use super::codec::Physical;
 use super::config;
 use crate::session;
 use crate::stores::Stores;
@@ -108,12 +110,21 @@ pub async fn schedule(args: &SchedulerArgs) -> Result<()> {
 /// # Errors
 /// If it cannot listen or does not find the scheduler.
 pub async fn execute(args: &ExecutorArgs) -> Result<()> {
+    execute_with(args, Rules::of_process()).await
+}
+
+/// The same with other checks than those of the process.
+///
+/// # Errors
+/// As for [`execute`].
+pub async fn execute_with(args: &ExecutorArgs, checks: Rules) -> Result<()> {
     let address = resolved(&args.listen)?;
     let scheduler = resolved(&args.scheduler)?;
     let made = tempfile::tempdir()?;
     let scratch = args.scratch.as_deref().unwrap_or(made.path());
     std::fs::create_dir_all(scratch)?;
-    let settings = config(session::config());
+    let settings = config(session::config())
+        .with_ballista_physical_extension_codec(Arc::new(Physical::new(checks)));
     let (producer, folder) = (settings.clone(), scratch.to_owned());
     let config = ExecutorProcessConfig {
         bind_host: address.ip().to_string(),

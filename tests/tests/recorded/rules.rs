@@ -1,9 +1,14 @@
 //! Rules of others: checks in files, their cases, and the inventory.
 
 use std::fs;
+use std::ops::ControlFlow;
 use std::path::Path;
 use std::process::{Command, Output};
 
+use nats_hindsight_analyzer::engine::{Options, analyze};
+use nats_hindsight_analyzer::registry::Rules;
+use nats_hindsight_analyzer::{Limits, Source, open};
+use nats_hindsight_settings::own;
 use nats_hindsight_testkit::hindsight;
 use nats_hindsight_tests::recording::fixtures;
 use tempfile::TempDir;
@@ -152,4 +157,44 @@ fn an_inventory_comes_from_a_recording() {
         let judged = report["systems"][0]["checks"].as_array().unwrap();
         assert!(judged.iter().all(|check| check["ok"].as_u64() > Some(0)), "{judged:?}");
     }
+}
+
+/// The findings of `ACME_001` and the digest of the rules.
+fn judged_with(options: &Options) -> (usize, String) {
+    let recording = Source::Path(fixtures().join("jetstream"));
+    let go_on = |_, _| ControlFlow::Continue(());
+    let intake = open(&[recording], &Limits::default(), &go_on).unwrap();
+    let report = analyze(&intake, options, &|_, _| ControlFlow::Continue(())).unwrap();
+    let findings = report.systems[0].findings.iter().filter(|one| one.code == "ACME_001");
+    (findings.count(), report.rules)
+}
+
+#[test]
+fn one_program_holds_several_sets_of_rules() {
+    let (first, second) = (files_of_the_page(), files_of_the_page());
+    let file = second.path().join("checks.d/stream_without_limit.toml");
+    let text = fs::read_to_string(&file).unwrap();
+    let finding = text.lines().find(|line| line.starts_with("finding")).unwrap();
+    fs::write(&file, text.replace(finding, "finding = \"max_bytes < -5\"")).unwrap();
+    let with = |folder: &TempDir| {
+        let mut options = Options::default();
+        options.checks.extend(own::read(&folder.path().join("checks.d")).unwrap());
+        options
+    };
+    let (first_options, second_options) = (with(&first), with(&second));
+
+    let (found, digest) = judged_with(&first_options);
+    let (found_by_second, digest_of_second) = judged_with(&second_options);
+    assert!(found > 0);
+    assert_eq!(found_by_second, 0);
+    assert_ne!(digest, digest_of_second);
+    assert_eq!(judged_with(&Options::default()), (0, Rules::default().digest()));
+
+    // The command line names the same rules, whichever of them it selects.
+    let recording = fixtures().join("streams-in-use").display().to_string();
+    let analyze = ["analyze", &recording, "--own-checks", "checks.d", "--check", "SERVER_002"];
+    let output = run(first.path(), &[&analyze[..], &["--format", "json"]].concat());
+    let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(report["rules"], digest);
+    assert_eq!(report["systems"][0]["checks"].as_array().unwrap().len(), 1);
 }

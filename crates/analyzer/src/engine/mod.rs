@@ -55,7 +55,7 @@ pub use options::Options;
 use timeline::Judged;
 
 use crate::check::Check;
-use crate::registry;
+use crate::registry::Rules;
 use crate::report::{Input, Problem, Report, SystemReport};
 use crate::settings::{Setting, Settings};
 
@@ -192,7 +192,7 @@ fn report_of(
         report: "nats-hindsight",
         version: "1.2",
         tool: env!("CARGO_PKG_VERSION"),
-        rules: registry::digest(),
+        rules: Rules::around(&options.checks).digest(),
         inputs,
         worst_first: worst_first(&systems),
         systems,

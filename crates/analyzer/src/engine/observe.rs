@@ -124,7 +124,7 @@ fn joins_of_most(epoch: &Epoch, checks: &[&'static Check], joins: &JoinCache) ->
 }
 
 fn run_check(
-    check: &Check,
+    check: &'static Check,
     view: &View<'_>,
     settings: &Settings,
     context: EpochContext,
@@ -132,7 +132,7 @@ fn run_check(
     let run = || match &check.scan {
         Scan::Follow(follow) => CheckOutput::Facts((follow.observe)(view)),
         Scan::Epoch(scan) => {
-            let mut judging = Judging::new(CheckSettings::new(check.code, settings), context);
+            let mut judging = Judging::new(CheckSettings::new(check, settings), context);
             scan(view, &mut judging);
             CheckOutput::Verdicts(judging.finish())
         }

@@ -203,7 +203,7 @@ impl<'a> Timeline<'a> {
 /// Makes a judgement from the output of a check. There is none if the check failed, or if it
 /// follows the sequence and has no state to compare with.
 fn judgement(
-    check: &Check,
+    check: &'static Check,
     options: &Options,
     output: CheckOutput,
     state: Option<&mut Opaque>,
@@ -212,7 +212,7 @@ fn judgement(
     match (&check.scan, output) {
         (_, CheckOutput::Verdicts(judgement)) => Some(judgement),
         (Scan::Follow(follow), CheckOutput::Facts(facts)) => {
-            let settings = CheckSettings::new(check.code, &options.settings);
+            let settings = CheckSettings::new(check, &options.settings);
             let state: &mut (dyn Any + Send) = &mut **state?;
             let mut judging = Judging::new(settings, context);
             let judged = catch_unwind(AssertUnwindSafe(|| {

@@ -18,6 +18,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
 
 use jiff::SignedDuration;
+use nats_hindsight_analyzer::check::Check;
+use nats_hindsight_analyzer::engine::Options;
 use nats_hindsight_analyzer::inventory::Inventory;
 use nats_hindsight_analyzer::registry;
 use nats_hindsight_analyzer::settings::Settings;
@@ -26,9 +28,9 @@ use serde_json::Value;
 
 use self::expected::Expected;
 pub use self::expected::Wrong;
-pub use self::find::find;
+pub use self::find::{find, find_with};
 use crate::recording::{Epoch, Recording, fixtures};
-use crate::verdicts::{Judged, judge_by, settings};
+use crate::verdicts::{Judged, judge_opened, settings};
 
 /// The kinds every check should have cases of.
 pub const KINDS: [&str; 3] = ["fires", "quiet", "unknown"];
@@ -43,6 +45,8 @@ pub struct Case {
     /// Path of its file.
     pub path: PathBuf,
     text: String,
+    /// The check of that code among the rules with which the case was found.
+    check: Option<&'static Check>,
 }
 
 /// The contents of a file.
@@ -99,12 +103,14 @@ impl Case {
     /// # Errors
     /// If the file is not a case, its recording cannot be read, or an edit finds nothing to change.
     pub fn run(&self) -> Result<Ran, String> {
-        registry::find(&self.code).map_err(|_| format!("there is no check {}", self.code))?;
+        // A program may declare the check for the process after it has found the case.
+        let check = self.check.or_else(|| registry::find(&self.code).ok());
+        let check = check.ok_or_else(|| format!("there is no check {}", self.code))?;
         let script = self.script()?;
-        catch_unwind(AssertUnwindSafe(|| self.judge(&script))).map_err(|why| text_of(&*why))
+        catch_unwind(AssertUnwindSafe(|| self.judge(check, &script))).map_err(|why| text_of(&*why))
     }
 
-    fn judge(&self, script: &Script) -> Ran {
+    fn judge(&self, check: &'static Check, script: &Script) -> Ran {
         let mut wrong = Vec::new();
         if script.about.starts_with("TODO") {
             wrong.push(Wrong::new(script.about.clone()));
@@ -114,7 +120,8 @@ impl Case {
         let thresholds: Vec<(&str, i64)> =
             script.thresholds.iter().map(|(name, text)| (name.as_str(), millis(text))).collect();
         let settings = Settings { inventory: script.inventory.clone(), ..settings(&thresholds) };
-        let judged = judge_by(&[&self.code], &script.recording(), settings);
+        let options = Options { checks: vec![check], settings, ..Options::default() };
+        let judged = judge_opened(&script.recording().open(), options);
         let (mut said, mut wanted) = (Vec::new(), Vec::new());
         for expected in &script.expected {
             let subject = script.subject(&expected.subject);

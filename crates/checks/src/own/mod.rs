@@ -1,15 +1,12 @@
 //! Checks that somebody else declares: a file with a condition over the columns of a table.
 //!
-//! They are judged, explained and tested like ours, and are part of the digest of the rules. A process has one
-//! set of rules, so they are declared before anything is judged.
+//! They are judged, explained and tested like the built-in checks, and are part of the digest of the rules.
 
 mod condition;
 mod rows;
 mod value;
 
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::sync::{PoisonError, RwLock};
 
 use nats_hindsight_model::rows::{Declared, TableKind};
 use nats_hindsight_verdict::suggest;
@@ -59,35 +56,23 @@ pub struct Mistake {
     pub why: String,
 }
 
-/// A declared check.
+/// What a declared check judges by.
 #[derive(Debug)]
 struct Rule {
-    check: Check,
     only: Option<Condition>,
     finding: Condition,
     claim: Claim,
-    columns: &'static [&'static Declared],
 }
 
-/// All of them, by code. They live as long as the process, as ours do.
-static RULES: RwLock<BTreeMap<&'static str, &'static Rule>> = RwLock::new(BTreeMap::new());
-
-/// All declared checks.
-#[doc(hidden)]
-pub fn all() -> Vec<&'static Check> {
-    let rules = RULES.read().unwrap_or_else(PoisonError::into_inner);
-    rules.values().map(|rule| &rule.check).collect()
-}
-
-fn rule(code: &str) -> Option<&'static Rule> {
-    RULES.read().unwrap_or_else(PoisonError::into_inner).get(code).copied()
-}
-
-/// Adds a check to the rules of this process.
+/// Makes the check of a declaration. `known` finds the check that already has a code or slug.
 ///
 /// # Errors
 /// The first mistake in it.
-pub fn declare(declared: &Declaration) -> Result<(), Mistake> {
+#[doc(hidden)]
+pub fn check(
+    declared: &Declaration,
+    known: &dyn Fn(&str) -> Option<&'static Check>,
+) -> Result<&'static Check, Mistake> {
     let wrong = |field: &'static str, why: String| Err(Mistake { field, at: None, why });
     let Declaration { code, slug, .. } = declared;
     let is_code = |c: char| c.is_ascii_uppercase() || c.is_ascii_digit() || c == '_';
@@ -99,11 +84,7 @@ pub fn declare(declared: &Declaration) -> Result<(), Mistake> {
         return wrong("slug", "write it in lower case, with hyphens".to_owned());
     }
     for (field, name) in [("code", code), ("slug", slug)] {
-        let mut known =
-            crate::FAMILIES.iter().flat_map(|family| family.iter().copied()).chain(all());
-        if let Some(known) =
-            known.find(|c| c.code.eq_ignore_ascii_case(name) || c.slug.eq_ignore_ascii_case(name))
-        {
+        if let Some(known) = known(name) {
             return wrong(field, format!("{} {} is there already", known.code, known.slug));
         }
     }
@@ -113,20 +94,18 @@ pub fn declare(declared: &Declaration) -> Result<(), Mistake> {
         (only.transpose()?, Condition::read("finding", &declared.finding, table)?);
     let all = only.iter().chain([&finding]).flat_map(|condition| condition.columns.iter().copied());
     let columns: &[&Declared] = all.collect::<Vec<_>>().leak();
+    let rule = Box::leak(Box::new(Rule { claim: claim(declared)?, only, finding }));
     let check = Check {
         code: leaked(code),
         slug: leaked(slug),
         title: leaked(&declared.title),
         severity: declared.severity,
         category: "Own",
-        scan: rows::reading(of_table.scan, columns),
+        scan: rows::judging_by(of_table.scan, columns, rule),
         page: leaked(&page(declared)),
         ..of_table
     };
-    let rule = Rule { claim: claim(declared)?, check, only, finding, columns };
-    let rule: &Rule = Box::leak(Box::new(rule));
-    RULES.write().unwrap_or_else(PoisonError::into_inner).insert(rule.check.code, rule);
-    Ok(())
+    Ok(Box::leak(Box::new(check)))
 }
 
 fn leaked(text: &str) -> &'static str {

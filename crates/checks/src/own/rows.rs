@@ -8,8 +8,8 @@ use nats_hindsight_model::rows::tables::{
 use nats_hindsight_model::rows::{Declared, TableKind};
 use smol_str::SmolStr;
 
-use super::{Rule, rule, value};
-use crate::check::{Check, Scan};
+use super::{Rule, value};
+use crate::check::{Check, Scan, SequenceCheck};
 use crate::kit::{
     Bad, Entity, Judged, ON_ACCOUNTS, ON_CONSUMERS, ON_HEALTH, ON_LEAFS, ON_META_GROUPS,
     ON_SERVERS, ON_STREAMS, Outcome, RowCheck, Seen, scan,
@@ -33,15 +33,21 @@ pub(super) fn of_table(table: TableKind) -> Option<Check> {
     })
 }
 
-/// The scan, with the columns that this check reads.
-pub(super) fn reading(scan: Scan, columns: &'static [&'static Declared]) -> Scan {
+/// The scan of a table, with the columns and the rule of one check.
+pub(super) fn judging_by(
+    scan: Scan,
+    columns: &'static [&'static Declared],
+    rule: &'static Rule,
+) -> Scan {
     match scan {
-        Scan::Follow(follow) => Scan::Follow(crate::check::SequenceCheck { columns, ..follow }),
+        Scan::Follow(follow) => {
+            Scan::Follow(SequenceCheck { columns, definition: Some(rule), ..follow })
+        }
         other @ Scan::Epoch(_) => other,
     }
 }
 
-/// A check that a file declares. All of one table share this type, and find their rule by their code.
+/// A check that a file declares. All of one table share this type, and each carries its rule.
 struct Declares<T>(PhantomData<T>);
 
 impl<T: Entity> RowCheck for Declares<T> {
@@ -50,9 +56,13 @@ impl<T: Entity> RowCheck for Declares<T> {
     const COLUMNS: &'static [&'static Declared] = &[];
 
     fn judge(seen: &Seen<'_, T>, (): &mut (), at: &Judging<'_>) -> Judged {
-        let Some(Rule { check, only, finding, claim, columns }) = rule(at.settings.code()) else {
+        let check = at.settings.check();
+        let Some(Rule { only, finding, claim }) =
+            check.definition().and_then(|rule| rule.downcast_ref())
+        else {
             return Ok(Outcome::NotApplicable);
         };
+        let columns = check.columns();
         let (row, now) = (seen.row()?, at.context.time);
         let version = seen.version();
         let is_unreported = |column: &'static Declared| {

@@ -12,6 +12,7 @@ use std::process::ExitCode;
 
 use clap::{Args, ValueEnum};
 use nats_hindsight_analyzer::engine::{self, Options};
+use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::{Report, Severity};
 use nats_hindsight_changes::timeline;
 use nats_hindsight_files::Inputs;
@@ -20,7 +21,7 @@ use nats_hindsight_render::html::Changed;
 use nats_hindsight_render::{
     csv, github, html, json, jsonl, junit, markdown, not_seen, prometheus, sarif, text,
 };
-use nats_hindsight_settings as settings;
+use nats_hindsight_settings::Loader;
 use nats_hindsight_settings::time::Time;
 
 use crate::error::{CliError, print_message};
@@ -179,22 +180,26 @@ fn report_target(text: &str) -> Result<(Format, PathBuf), String> {
 }
 
 /// Judges the recordings, writes the report, and returns the exit code.
-pub(crate) fn run(args: &AnalyzeArgs, color: Color) -> Result<ExitCode, CliError> {
+pub(crate) fn run(
+    args: &AnalyzeArgs,
+    mut loader: Loader,
+    color: Color,
+) -> Result<ExitCode, CliError> {
     let mut inputs = Inputs::default();
-    let mut options = options(args, &mut inputs)?;
+    let mut options = options(args, &mut loader, &mut inputs)?;
     if !args.report.is_empty() {
         interrupt::discard_output_on_signal()?;
     }
     let intake = sources::open(&args.sources)?;
     inputs.add(args.sources.paths());
     inputs.add(results::recorded_in(&intake));
-    results::protect(inputs, args.report.iter().map(|(_, path)| path.as_path()))?;
+    results::protect(&inputs, args.report.iter().map(|(_, path)| path.as_path()))?;
     select_range(args, &intake, &mut options)?;
     let mut report = judge(&intake, &options)?;
     if let Some(name) = &args.system {
         view::only_system(&mut report, name)?;
     }
-    let named: Vec<&str> = options.checks.iter().map(|check| check.code).collect();
+    let named: Vec<&str> = select::enabled(loader.rules(), &options.settings);
     let named = if args.check.is_empty() { &[] } else { &named[..] };
     let outcome = Outcome::from_report(
         &report,
@@ -204,10 +209,10 @@ pub(crate) fn run(args: &AnalyzeArgs, color: Color) -> Result<ExitCode, CliError
     );
     let changes = changes(args, &intake, &options)?;
     let view = view::text(&report, args)?;
+    let rendered =
+        |format, style| render(&report, format, style, &changes, args, &outcome, loader.rules());
     let files = args.report.iter();
-    results::replace(files.map(|(format, path)| {
-        (&**path, render(&report, *format, false, &changes, args, &outcome))
-    }))?;
+    results::replace(files.map(|(format, path)| (&**path, rendered(*format, false))))?;
     if args.open {
         browser::open(&html::render_with(&report, &changes))?;
     }
@@ -217,7 +222,7 @@ pub(crate) fn run(args: &AnalyzeArgs, color: Color) -> Result<ExitCode, CliError
             printed(json::write(&report, &mut io::stdout().lock()))?;
         }
         (format, _) => {
-            print(color, |style| render(&report, format, style, &changes, args, &outcome))?;
+            print(color, |style| rendered(format, style))?;
         }
     }
     warn_of_not_seen(args, &report);
@@ -230,13 +235,19 @@ pub(crate) fn run(args: &AnalyzeArgs, color: Color) -> Result<ExitCode, CliError
 }
 
 /// Checks the settings before any recording is opened, so that mistakes show at once.
-fn options(args: &AnalyzeArgs, inputs: &mut Inputs) -> Result<Options, CliError> {
-    let mut settings = settings::load(args.config.as_deref(), &args.set)?;
-    let checks = select::checks(&args.check, &args.skip, &mut settings)?;
+fn options(
+    args: &AnalyzeArgs,
+    loader: &mut Loader,
+    inputs: &mut Inputs,
+) -> Result<Options, CliError> {
+    let mut options = loader.options(args.config.as_deref(), &args.set)?;
+    inputs.add(loader.files());
+    select::apply(loader.rules(), &args.check, &args.skip, &mut options.settings)?;
     if let Some(path) = &args.baseline {
-        settings.exceptions.baseline = baseline::known(path, &checks, &settings, inputs)?;
+        options.settings.exceptions.baseline =
+            baseline::known(path, &options.checks, &options.settings, inputs)?;
     }
-    Ok(Options { checks, settings, threads: args.threads.map(usize::from), ..Options::default() })
+    Ok(Options { threads: args.threads.map(usize::from), ..options })
 }
 
 /// Sets the part of the recording that the report shows.
@@ -303,6 +314,7 @@ fn render(
     changes: &[Changed],
     args: &AnalyzeArgs,
     outcome: &Outcome,
+    rules: &Rules,
 ) -> String {
     match format {
         Format::Text => text::render(report, style),
@@ -311,7 +323,7 @@ fn render(
         Format::Markdown => markdown::render(report),
         Format::Jsonl => jsonl::render(report),
         Format::Csv => csv::render(report),
-        Format::Sarif => sarif::render(report),
+        Format::Sarif => sarif::render_with(report, rules),
         Format::Junit => {
             let (least, open_only) = (args.fail_on.severity(), args.fail_on_open);
             let fails = |one: &_| least.is_some_and(|least| outcome::fails(one, least, open_only));

@@ -1,41 +1,44 @@
 //! Selects the checks to run: all except those disabled in the configuration. Options override the
 //! configuration.
 
-use nats_hindsight_analyzer::check::Check;
-use nats_hindsight_analyzer::registry;
+use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::settings::Settings;
 use nats_hindsight_settings::names;
 
 use crate::error::CliError;
 
-pub(super) fn checks(
+/// Disables the checks that are not to run. They stay among the rules, so the digest of the report
+/// does not depend on the selection.
+pub(super) fn apply(
+    rules: &Rules,
     only: &[String],
     skip: &[String],
     settings: &mut Settings,
-) -> Result<Vec<&'static Check>, CliError> {
-    let mut checks = find(only)?;
-    for check in &checks {
-        settings.disabled.remove(check.code);
+) -> Result<(), CliError> {
+    if !only.is_empty() {
+        let only = codes(rules, only)?;
+        let all = rules.checks().iter().map(|check| check.code.to_owned());
+        settings.disabled = all.filter(|code| !only.contains(code)).collect();
     }
-    settings.disabled.extend(find(skip)?.into_iter().map(|check| check.code.to_owned()));
-    if only.is_empty() {
-        checks = registry::all();
-    }
-    checks.retain(|check| !settings.disabled.contains(check.code));
-    checks.sort_by_key(|check| check.code);
-    checks.dedup_by_key(|check| check.code);
-    if checks.is_empty() {
+    settings.disabled.extend(codes(rules, skip)?);
+    if enabled(rules, settings).is_empty() {
         return Err(CliError::Usage(
             "no check is left to run; change --check, --skip or `enabled` in the configuration"
                 .into(),
         ));
     }
-    Ok(checks)
+    Ok(())
 }
 
-fn find(names: &[String]) -> Result<Vec<&'static Check>, CliError> {
-    let found: Result<Vec<_>, _> = names.iter().map(|name| names::checks(name)).collect();
-    Ok(found.map_err(CliError::Usage)?.concat())
+/// Codes of the checks that are not disabled.
+pub(super) fn enabled(rules: &Rules, settings: &Settings) -> Vec<&'static str> {
+    let all = rules.checks().iter().map(|check| check.code);
+    all.filter(|code| !settings.disabled.contains(*code)).collect()
+}
+
+fn codes(rules: &Rules, names: &[String]) -> Result<Vec<String>, CliError> {
+    let found: Result<Vec<_>, _> = names.iter().map(|name| names::checks_in(rules, name)).collect();
+    Ok(found.map_err(CliError::Usage)?.concat().iter().map(|check| check.code.to_owned()).collect())
 }
 
 #[cfg(test)]
@@ -46,8 +49,9 @@ mod tests {
         let own = |list: &[&str]| list.iter().map(ToString::to_string).collect::<Vec<_>>();
         let mut settings =
             Settings { disabled: own(disabled).into_iter().collect(), ..Settings::default() };
-        checks(&own(only), &own(skip), &mut settings)
-            .map(|checks| checks.iter().map(|check| check.code).collect())
+        let rules = Rules::default();
+        apply(&rules, &own(only), &own(skip), &mut settings)
+            .map(|()| enabled(&rules, &settings))
             .map_err(|error| error.to_string())
     }
 

@@ -11,7 +11,7 @@ use nats_hindsight_analyzer::engine::Follower;
 use nats_hindsight_analyzer::inventory::Inventory;
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::json;
-use nats_hindsight_settings as settings;
+use nats_hindsight_settings::Loader;
 use serde::Serialize;
 
 use self::condition::{Condition, Outcome, Seen, State};
@@ -77,8 +77,8 @@ struct Answer<'a> {
     epochs: usize,
 }
 
-pub(crate) fn run(mut args: GateArgs) -> Result<ExitCode, CliError> {
-    let options = settings::options(args.config.as_deref())?;
+pub(crate) fn run(mut args: GateArgs, mut loader: Loader) -> Result<ExitCode, CliError> {
+    let options = loader.options(args.config.as_deref(), &[])?;
     let conditions = conditions(&args, &options.settings.inventory)?;
     args.collect.every.get_or_insert(EVERY);
     // A pipeline wants the answer, and no files, unless it names a folder for them.

@@ -18,7 +18,7 @@ use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{BlindSpot, Finding, Severity};
 use nats_hindsight_collector::{Output, Settings};
 use nats_hindsight_render::{json, prometheus};
-use nats_hindsight_settings as settings;
+use nats_hindsight_settings::Loader;
 use serde::Serialize;
 
 use self::metrics::Metrics;
@@ -92,14 +92,14 @@ struct Told<'a> {
     finding: &'a Finding,
 }
 
-pub(crate) fn run(mut args: WatchArgs) -> Result<ExitCode, CliError> {
+pub(crate) fn run(mut args: WatchArgs, mut loader: Loader) -> Result<ExitCode, CliError> {
     args.collect.every.get_or_insert(EVERY);
     let settings = collect::settings(args.collect).map_err(CliError::Usage)?;
     let Output::Folder(folder) = &settings.output else {
         let text = "watch needs a folder for its epochs; give --out DIR";
         return Err(CliError::Usage(text.to_owned()));
     };
-    let options = settings::options(args.config.as_deref())?;
+    let options = loader.options(args.config.as_deref(), &[])?;
     let teller = Teller {
         system: settings.system.clone(),
         format: args.format,

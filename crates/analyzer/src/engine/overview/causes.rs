@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_model::order::IntoMap as _;
 
-use crate::registry;
+use crate::registry::Rules;
 use crate::report::{Finding, Subject};
 
 /// Positions of findings, by check and subject.
@@ -18,7 +18,7 @@ pub(super) fn link(findings: &mut [Finding]) {
         places.entry((finding.code, &finding.subject)).or_default().push(at);
     }
     let told_by: BTreeMap<&str, &[&str]> =
-        registry::all().into_iter().map(|check| (check.code, check.told_by())).into_map();
+        Rules::default().checks().iter().map(|check| (check.code, check.told_by())).into_map();
     let links: Vec<(Option<String>, Option<String>)> = findings
         .iter()
         .map(|finding| {

@@ -1,0 +1,76 @@
+//! Reads the own checks and the configuration of one run.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use nats_hindsight_analyzer::engine::Options;
+use nats_hindsight_analyzer::registry::Rules;
+
+use crate::{ConfigFile, SettingsError, own, settings_with};
+
+/// Collects the rules of a run from folders of own checks and from a configuration. It begins with
+/// the built-in checks, and changes nothing outside itself.
+#[derive(Debug, Default)]
+pub struct Loader {
+    rules: Rules,
+    /// Canonical paths, because both an option and the configuration may name the same folder.
+    folders: BTreeSet<PathBuf>,
+    files: Vec<PathBuf>,
+}
+
+impl Loader {
+    /// Adds the checks in a folder to the rules, unless it was read before.
+    ///
+    /// # Errors
+    /// If a file cannot be read, or a check has a mistake.
+    pub fn own_checks(&mut self, folder: &Path) -> Result<(), SettingsError> {
+        let canonical = own::canonical(folder)?;
+        if !self.folders.contains(&canonical) {
+            // A mistake in one file must not leave the checks of the others behind.
+            let mut rules = self.rules.clone();
+            let files = own::each(folder, &mut |declared| rules.declare(declared).map(|_| ()))?;
+            self.rules = rules;
+            self.files.extend(files);
+            self.folders.insert(canonical);
+        }
+        Ok(())
+    }
+
+    /// Reads a configuration, and adds the checks in the folder that it names.
+    ///
+    /// # Errors
+    /// If one of them cannot be read, or a check has a mistake.
+    pub fn config(&mut self, path: &Path) -> Result<ConfigFile, SettingsError> {
+        let (config, own_checks) = ConfigFile::read(path)?;
+        self.files.push(path.to_owned());
+        if let Some(folder) = own_checks {
+            self.own_checks(&folder)?;
+        }
+        Ok(config)
+    }
+
+    /// Options that run all rules, with the settings of a configuration and then those of arguments
+    /// such as `SERVER_002.recent=30min`.
+    ///
+    /// # Errors
+    /// The first mistake.
+    pub fn options(
+        &mut self,
+        config: Option<&Path>,
+        set: &[String],
+    ) -> Result<Options, SettingsError> {
+        let config = config.map(|path| self.config(path)).transpose()?;
+        let settings = settings_with(&self.rules, config.as_ref(), set)?;
+        Ok(Options { checks: self.rules.checks().to_vec(), settings, ..Options::default() })
+    }
+
+    /// The built-in checks, and those that were read so far.
+    pub fn rules(&self) -> &Rules {
+        &self.rules
+    }
+
+    /// The files that were read so far. No result may replace one of them.
+    pub fn files(&self) -> &[PathBuf] {
+        &self.files
+    }
+}

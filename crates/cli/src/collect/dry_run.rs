@@ -3,9 +3,8 @@
 use std::fmt::Write;
 
 use nats_hindsight_analyzer::plain::shown;
+use nats_hindsight_analyzer::words::count;
 use nats_hindsight_collector::{DryRun, PlannedRequests, Recipients};
-
-use super::table::counted;
 
 /// Most servers to list by name.
 const NAMED: usize = 12;
@@ -32,15 +31,15 @@ fn system(out: &mut String, plan: &DryRun) {
     let _ = writeln!(
         out,
         "\n{}, {}, {}, {}, {}",
-        counted(plan.servers.len(), "server"),
-        counted(plan.accounts, "account"),
-        counted(usize::try_from(plan.clients).unwrap_or(usize::MAX), "connection"),
-        counted(usize::try_from(streams).unwrap_or(usize::MAX), "stream"),
-        counted(usize::try_from(consumers).unwrap_or(usize::MAX), "consumer"),
+        count(plan.servers.len(), "server", "servers"),
+        count(plan.accounts, "account", "accounts"),
+        count(usize::try_from(plan.clients).unwrap_or(usize::MAX), "connection", "connections"),
+        count(usize::try_from(streams).unwrap_or(usize::MAX), "stream", "streams"),
+        count(usize::try_from(consumers).unwrap_or(usize::MAX), "consumer", "consumers"),
     );
     if let Some(instances) = plan.instances {
         let instances = usize::try_from(instances).unwrap_or(usize::MAX);
-        let _ = writeln!(out, "{}", counted(instances, "service instance"));
+        let _ = writeln!(out, "{}", count(instances, "service instance", "service instances"));
     }
     for (name, version) in plan.servers.iter().take(NAMED) {
         let _ = writeln!(out, "  {} {}", shown(name), shown(version));

@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use nats_hindsight_analyzer::plain::shown;
+use nats_hindsight_analyzer::words::count;
 use nats_hindsight_collector::{EpochSummary, Removed};
 use nats_hindsight_settings::size;
 use nats_hindsight_snapshot::Endpoint;
@@ -19,15 +20,14 @@ pub(super) fn headline(summary: &EpochSummary) -> String {
         (false, false) => "partial",
     };
     format!(
-        "{}: {state}, {} and {} answered, {} in {:.1} s",
+        "{}: {state}, {} and {} answered, {} in {:.1} s{}",
         shown(&summary.place),
-        counted(summary.servers, "server"),
-        counted(summary.services, "service"),
-        counted(usize::try_from(summary.replies).unwrap_or(usize::MAX), "replie"),
+        count(summary.servers, "server", "servers"),
+        count(summary.services, "service", "services"),
+        count(usize::try_from(summary.replies).unwrap_or(usize::MAX), "reply", "replies"),
         summary.took.as_secs_f64(),
+        removed(summary.removed),
     )
-    .replace("1 replie ", "1 reply ")
-        + &removed(summary.removed)
 }
 
 fn removed(removed: Removed) -> String {
@@ -35,7 +35,7 @@ fn removed(removed: Removed) -> String {
         return String::new();
     }
     let files = usize::try_from(removed.files).unwrap_or(usize::MAX);
-    format!("; deleted {}, {}", counted(files, "old file"), size::shown(removed.bytes))
+    format!("; deleted {}, {}", count(files, "old file", "old files"), size::shown(removed.bytes))
 }
 
 /// The requests per endpoint, what is missing, and what to do about it.
@@ -97,8 +97,4 @@ fn accounts(out: &mut String, summary: &EpochSummary) {
          add --account-server, --account-context or --account-creds.",
         named.join(", ")
     );
-}
-
-pub(super) fn counted(count: usize, thing: &str) -> String {
-    if count == 1 { format!("1 {thing}") } else { format!("{count} {thing}s") }
 }

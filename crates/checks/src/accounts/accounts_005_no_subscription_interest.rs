@@ -1,4 +1,6 @@
 //! `ACCOUNTS_005`: nobody uses what an account imports.
+//!
+//! No table fits, because the verdict on one account joins its imports with the connections and streams of others.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,11 +19,10 @@ use smol_str::SmolStr;
 
 use super::sharing::{Shared, overlaps};
 use crate::check::{Check, Follow, Scan};
-use crate::conn::open_connections;
-use crate::kit::{account_details, account_names};
-use crate::report::{Severity, Subject};
+use crate::kit::{Bad, ClientLists, Hidden, Outcome, account_details, account_names, report};
+use crate::report::Severity;
 use crate::subjects;
-use crate::verdict::{Citation, Claim, Fact, FindingDraft, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Citation, Claim, Fact, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "ACCOUNTS_005",
@@ -50,14 +51,12 @@ struct NoSubscriptionInterest;
 /// The imports of an account that nobody uses. There is nothing to judge without imports.
 type Idle = Option<Vec<(Shared, Fact)>>;
 
-/// Why somebody may use an import and not be seen.
-type Hidden = Option<(Reason, Vec<Subject>)>;
-
 /// The imports of all accounts.
 struct Facts {
     names: BTreeMap<SmolStr, SmolStr>,
     accounts: BTreeMap<SmolStr, Result<Idle, Reason>>,
-    hidden: Hidden,
+    /// Why somebody may use an import and not be seen.
+    hidden: Option<Hidden>,
 }
 
 /// What is told of each account.
@@ -91,7 +90,7 @@ impl Follow for NoSubscriptionInterest {
         let details = account_details(view);
         let takers = takers(&details, &system);
         let taken = taken(view, &takers).unwrap_or_else(|reason| {
-            hidden.get_or_insert((reason, Vec::new()));
+            hidden.get_or_insert_with(|| reason.into());
             Taken::new()
         });
         let accounts = details.into_iter().map(|(id, told)| {
@@ -110,36 +109,27 @@ impl Follow for NoSubscriptionInterest {
     fn judge((): &mut (), facts: &Facts, out: &mut Judging<'_>) {
         facts.names.iter().for_each(|(id, name)| out.name_account(id, name));
         for (id, idle) in &facts.accounts {
-            let subject = subjects::account(id);
-            match (idle, &facts.hidden) {
-                (Err(reason), _) => out.unknown(subject, *reason, Vec::new()),
-                (Ok(None), _) => out.not_applicable(subject),
+            let judged = match (idle, &facts.hidden) {
+                (Err(reason), _) => Err((*reason).into()),
+                (Ok(None), _) => Ok(Outcome::NotApplicable),
                 // What is in use is seen, whatever else is hidden.
-                (Ok(Some(idle)), _) if idle.is_empty() => out.ok(subject, []),
-                (Ok(Some(_)), Some((reason, by))) => out.unknown(subject, *reason, by.clone()),
-                (Ok(Some(idle)), None) => out.finding(subject, draft(idle)),
-            }
+                (Ok(Some(idle)), _) if idle.is_empty() => Ok(Outcome::Ok),
+                (Ok(Some(_)), Some(hidden)) => Err(hidden.clone()),
+                (Ok(Some(idle)), None) => bad(idle).into(),
+            };
+            report(subjects::account(id), judged, out);
         }
     }
 }
 
 /// Why not all who could take something are seen.
-fn hidden(view: &View<'_>) -> Hidden {
-    let listed = open_connections(view, |_| Ok(()));
-    let mut all: BTreeMap<Reason, Vec<Subject>> = BTreeMap::new();
-    for server in listed {
-        if let Err(reason) = server.told {
-            all.entry(reason).or_default().push(server.subject);
-        }
-    }
+fn hidden(view: &View<'_>) -> Option<Hidden> {
     let told: BTreeSet<&str> = view.rows::<JetStream>().map(|(id, ..)| id).collect();
-    let census = view.census();
+    let (census, why) = (view.census(), subjects::unheard(view, &Endpoint::JSZ));
     // A stream takes messages without any connection.
-    for (id, server) in census.servers.iter().filter(|(id, _)| !told.contains(id.as_str())) {
-        let reason = subjects::unheard(view, &Endpoint::JSZ);
-        all.entry(reason).or_default().push(subjects::seat_of(id, server));
-    }
-    all.into_iter().next()
+    let untold = census.servers.iter().filter(|(id, _)| !told.contains(id.as_str()));
+    let untold = untold.map(|(id, server)| (subjects::seat_of(id, server), why));
+    Hidden::of_servers(ClientLists::of(view).incomplete().chain(untold))
 }
 
 /// The accounts in which somebody has to take what is imported. Only their connections and streams count.
@@ -234,19 +224,14 @@ fn idle(
     Ok(has_imports.then_some(idle))
 }
 
-fn draft(idle: &[(Shared, Fact)]) -> FindingDraft {
+fn bad(idle: &[(Shared, Fact)]) -> Bad {
     let subjects: Vec<&str> = idle.iter().map(|(shared, _)| &*shared.subject).collect();
     let step = Phrase::from("ask the owner of ").subject().text(" whether they are still needed");
     let row = |(shared, _): &(Shared, Fact)| json!({ "type": shared.kind, "subject": shared.subject, "account": shared.account });
-    FindingDraft {
-        severity: Severity::Info,
-        claim: Claim::new(Verb::HAVE, "imports that nobody uses", step)
-            .detail(Phrase::default().names(&subjects)),
-        summary: "nobody listens to an imported stream, or nobody answers an imported service"
-            .to_owned(),
-        key_fields: BTreeMap::new(),
-        details: json!({ "imports": idle.iter().map(row).collect::<Vec<Value>>() }),
-        evidence: idle.iter().map(|(_, fact)| fact.clone()).collect(),
-        members: BTreeSet::new(),
-    }
+    let claim = Claim::new(Verb::HAVE, "imports that nobody uses", step)
+        .detail(Phrase::default().names(&subjects));
+    let summary = "nobody listens to an imported stream, or nobody answers an imported service";
+    Bad::new(Severity::Info, claim, summary)
+        .detail("imports", idle.iter().map(row).collect::<Value>())
+        .facts(idle.iter().map(|(_, fact)| fact.clone()))
 }

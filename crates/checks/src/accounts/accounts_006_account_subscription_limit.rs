@@ -1,26 +1,31 @@
 //! `ACCOUNTS_006`: a connection has nearly as many subscriptions as its account allows.
+//!
+//! No table fits, because that of accounts also gives verdicts on the system account and on silent servers, which are
+//! no subjects of this check.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
-use nats_hindsight_model::order::{IntoMap as _, Order as _};
+use nats_hindsight_model::rows::tables::AccountDetail;
 use nats_hindsight_model::rows::tables::account::detail;
 use nats_hindsight_model::rows::tables::connection::open;
-use nats_hindsight_model::rows::tables::{AccountDetail, Connection};
-use nats_hindsight_model::rows::{Declared, Missing, Row};
+use nats_hindsight_model::rows::{Declared, Row};
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::wire::UserClaims;
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
-use crate::conn::{ListedServer, Told, open_connections};
-use crate::kit::{Level, Open, account_details, account_names};
-use crate::report::{Severity, Subject};
+use crate::kit::{
+    AccountClients, Bad, Client, ClientLists, Hidden, Judged, Level, Open, Outcome,
+    account_details, account_names, report,
+};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::subjects;
-use crate::verdict::{Citation, Claim, Fact, FindingDraft, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Fact, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "ACCOUNTS_006",
@@ -44,15 +49,15 @@ const SHOWN: usize = 50;
 
 struct AccountSubscriptionLimit;
 
-/// The limits of accounts, and the connections of each server that are nearest to theirs.
+/// The connections of each account that are nearest to their limit.
 struct Facts {
     names: BTreeMap<SmolStr, SmolStr>,
-    limits: BTreeMap<SmolStr, Result<Option<i64>, Reason>>,
-    servers: Vec<ListedServer<BTreeMap<SmolStr, Vec<Busy>>>>,
+    /// `None` for an account whose limit no reply can show.
+    accounts: BTreeMap<SmolStr, Result<Option<Vec<Busy>>, Hidden>>,
+    all_listed: Result<(), Hidden>,
 }
 
 /// A connection with a limit.
-#[derive(Clone)]
 struct Busy {
     level: Level,
     name: SmolStr,
@@ -76,97 +81,70 @@ impl Follow for AccountSubscriptionLimit {
     ];
 
     fn observe(view: &View<'_>) -> Facts {
-        let limits = account_details(view).into_iter().map(|(id, reply)| {
-            let limit = reply.and_then(|told| limit(&told.row).map_err(|_| Reason::FieldUnseen));
-            (id, limit)
+        let subscribes = |client: &Client<'_>| Ok(client.get(open::SUBSCRIPTIONS)? > 0);
+        let clients = AccountClients::of(&ClientLists::of(view), subscribes);
+        let accounts = account_details(view).into_iter().map(|(id, told)| {
+            let told = told.map_err(Hidden::from);
+            let busy = told.and_then(|told| busiest(&told.row, clients.listed(&id)));
+            (id, busy)
         });
-        let limits: BTreeMap<SmolStr, Result<Option<i64>, Reason>> = limits.into_map();
-        let servers = open_connections(view, |clients| {
-            let mut busy: BTreeMap<SmolStr, Vec<Busy>> = BTreeMap::new();
-            for told in clients {
-                if told.row.get(open::SUBSCRIPTIONS)? == 0 {
-                    continue;
-                }
-                let account = view.account_of(told.server_id, &told.row);
-                let account = account.ok_or(Missing { column: open::ACCOUNT.declared() })?;
-                if let Some(Ok(Some(limit))) = limits.get(&account) {
-                    busy.entry(account).or_default().extend(connection(&told, *limit)?);
-                }
-            }
-            for all in busy.values_mut() {
-                all.order_by_key(|one| std::cmp::Reverse(one.level.percent()));
-                all.truncate(SHOWN);
-            }
-            Ok(busy)
-        });
-        Facts { names: account_names(view), limits, servers }
+        let all_listed = clients.all_listed();
+        Facts { names: account_names(view), accounts: accounts.collect(), all_listed }
     }
 
     fn judge(before: &mut Self::State, facts: &Facts, out: &mut Judging<'_>) {
-        let silent =
-            facts.servers.iter().filter_map(|s| Some((s.told.as_ref().err()?, &s.subject)));
-        let mut hidden: BTreeMap<Reason, Vec<Subject>> = BTreeMap::new();
-        for (reason, subject) in silent {
-            hidden.entry(*reason).or_default().push(subject.clone());
-        }
         facts.names.iter().for_each(|(id, name)| out.name_account(id, name));
-        for (id, limit) in &facts.limits {
-            let subject = subjects::account(id);
-            match limit {
-                Ok(Some(_)) => {}
-                Ok(None) => {
-                    out.not_applicable(subject);
-                    continue;
-                }
-                Err(reason) => {
-                    out.unknown(subject, *reason, Vec::new());
-                    continue;
-                }
-            }
-            let listed =
-                facts.servers.iter().filter_map(|server| server.told.as_ref().ok()?.get(id));
-            let mut busy: Vec<&Busy> = listed.flatten().collect();
-            busy.order_by_key(|one| std::cmp::Reverse(one.level.percent()));
-            let open = before.entry(id.clone()).or_default();
-            let share = out.settings.count(&SHARE);
-            let was_open = open.0;
-            busy.retain(|one| one.level.is_reached(share, &mut Open(was_open)) == Some(true));
-            *open = Open(!busy.is_empty());
-            match (draft(&busy), hidden.first_key_value()) {
-                (Some(draft), _) => out.finding(subject, draft),
-                (None, Some((reason, by))) => out.unknown(subject, *reason, by.clone()),
-                (None, None) => out.ok(subject, []),
-            }
+        let share = out.settings.count(&SHARE);
+        for (id, busy) in &facts.accounts {
+            let judged = busy.as_ref().map_err(Hidden::clone).and_then(|busy| {
+                let Some(busy) = busy else { return Ok(Outcome::NotApplicable) };
+                let open = before.entry(id.clone()).or_default();
+                let is_near =
+                    |one: &&Busy| one.level.is_reached(share, &mut Open(open.0)) == Some(true);
+                let near: Vec<&Busy> = busy.iter().filter(is_near).collect();
+                *open = Open(!near.is_empty());
+                bad(&near)
+                    .map_or_else(|| facts.all_listed.clone().map(|()| Outcome::Ok), Judged::from)
+            });
+            report(subjects::account(id), judged, out);
         }
     }
 }
 
-/// The limit of an account, for one connection; `None` where no reply can show it.
-fn limit(row: &Row<'_, AccountDetail>) -> Result<Option<i64>, Missing> {
-    match row.get(detail::DECODED) {
-        Ok(()) => row.get(detail::MAX_SUBSCRIPTIONS).map(Some),
-        Err(_) => Ok(None),
+/// The connections of an account that are nearest to their limit on each server, the nearest first.
+fn busiest<'a>(
+    account: &Row<'_, AccountDetail>,
+    clients: impl Iterator<Item = Client<'a>>,
+) -> Result<Option<Vec<Busy>>, Hidden> {
+    if account.get(detail::DECODED).is_err() {
+        return Ok(None);
     }
+    let (of_account, mut limited) = (account.get(detail::MAX_SUBSCRIPTIONS)?, Vec::new());
+    for client in clients {
+        limited.extend(level(&client, of_account)?.map(|level| (level, client)));
+    }
+    let mut all = Vec::new();
+    for of_server in limited.chunk_by_mut(|a, b| a.1.seat == b.1.seat) {
+        of_server.sort_by_key(|(level, _)| Reverse(level.percent()));
+        for (level, client) in of_server.iter().take(SHOWN) {
+            let (name, server) = (client.get(open::NAME)?, client.server.clone());
+            let fact = client.fact("subscriptions", open::SUBSCRIPTIONS.declared());
+            all.push(Busy { level: *level, name, server, fact });
+        }
+    }
+    all.sort_by_key(|one| Reverse(one.level.percent()));
+    Ok(Some(all))
 }
 
-/// A connection and the smaller one of the limits of its account and its user; `None` without a limit.
-fn connection(told: &Told<'_, Connection>, of_account: i64) -> Result<Option<Busy>, Missing> {
-    let row = &told.row;
-    let of_user = UserClaims::of(&row.get(open::JWT)?).and_then(|claims| claims.nats?.subs);
-    let limits = [Some(of_account), of_user].into_iter().flatten();
-    let Some(limit) = limits.filter(|limit| *limit > 0).min() else { return Ok(None) };
-    let subscriptions = row.get(open::SUBSCRIPTIONS)?;
-    let reply = Citation::data(Endpoint::CONNZ, told.server, told.bare);
-    let path = row.path_of(open::SUBSCRIPTIONS.declared());
-    Ok(Some(Busy {
-        level: Level::of(subscriptions, limit),
-        name: row.get(open::NAME)?,
-        server: told.server.into(),
-        fact: reply.fact("subscriptions", subscriptions, path),
-    }))
+/// The level of a connection under the smaller of the limits of its account and its user; `None` without a limit.
+fn level(client: &Client<'_>, of_account: i64) -> Result<Option<Level>, Hidden> {
+    let of_user = UserClaims::of(&client.get(open::JWT)?).and_then(|claims| claims.nats?.subs);
+    let limit = [Some(of_account), of_user].into_iter().flatten().filter(|limit| *limit > 0).min();
+    let subscriptions = client.get(open::SUBSCRIPTIONS)?;
+    Ok(limit.map(|limit| Level::of(subscriptions, limit)))
 }
 
-fn draft(busy: &[&Busy]) -> Option<FindingDraft> {
+fn bad(busy: &[&Busy]) -> Option<Bad> {
     let first = busy.first()?;
     let names: BTreeSet<&str> = busy.iter().map(|one| &*one.name).collect();
     let names: Vec<&str> = names.into_iter().filter(|name| !name.is_empty()).collect();
@@ -174,16 +152,11 @@ fn draft(busy: &[&Busy]) -> Option<FindingDraft> {
     let rows = busy.iter().take(SHOWN).map(|one| {
         json!({ "server": one.server, "name": one.name, "used": one.level.in_words("subscriptions") })
     });
-    Some(FindingDraft {
-        severity: Severity::Warning,
-        claim: Claim::new(Verb::HAVE, "a connection near its limit", step)
-            .detail(first.level.in_words("subscriptions")),
-        summary:
-            "beyond the limit a subscription is refused, and the connection lives on without it"
-                .to_owned(),
-        key_fields: BTreeMap::new(),
-        details: json!({ "connections": rows.collect::<Vec<Value>>() }),
-        evidence: busy.iter().take(SHOWN).map(|one| one.fact.clone()).collect(),
-        members: BTreeSet::new(),
-    })
+    let claim = Claim::new(Verb::HAVE, "a connection near its limit", step)
+        .detail(first.level.in_words("subscriptions"));
+    let summary =
+        "beyond the limit a subscription is refused, and the connection lives on without it";
+    let bad =
+        Bad::new(Severity::Warning, claim, summary).detail("connections", rows.collect::<Value>());
+    Some(bad.facts(busy.iter().take(SHOWN).map(|one| one.fact.clone())))
 }

@@ -1,4 +1,7 @@
 //! `CLUSTER_005`: two servers of a cluster have no route to each other.
+//!
+//! No table fits, because a missing route has no row, and pools are remembered by pair of processes, whatever
+//! their cluster is called.
 
 mod pools;
 
@@ -15,12 +18,11 @@ use nats_hindsight_snapshot::Endpoint;
 use serde_json::json;
 use smol_str::SmolStr;
 
-use self::pools::{Pair, Pool};
+use self::pools::Pool;
 use crate::check::{Check, Follow, Scan};
-use crate::kit::YOUNG;
+use crate::kit::{Bad, Judged, Outcome, Pair, YOUNG, all_answered, judge_clusters};
 use crate::report::Severity;
-use crate::subjects::{cluster, clusters, hidden_members, no_server_answered};
-use crate::verdict::{Citation, Claim, Fact, FindingDraft, Judging, Phrase, Reason, Verb, entry};
+use crate::verdict::{Citation, Claim, Fact, Judging, Phrase, Reason, Verb, entry};
 
 pub(super) static CHECK: Check = Check {
     code: "CLUSTER_005",
@@ -54,47 +56,34 @@ impl Follow for RouteCountLow {
         // Routes form one after the other, so a single epoch proves nothing.
         let lasting = short.iter().filter(|(pair, _)| before.contains_key(*pair));
         let lasting: Vec<(&Pair, &Pool)> = lasting.collect();
-        for one in &clusters(tracker, census, out).all {
-            if one.answered.is_empty() {
-                no_server_answered(one, out, |_, _| ());
-            } else {
-                judge(one, census, &lasting, out);
-            }
-        }
+        judge_clusters(tracker, census, out, |one, at| judge(one, census, &lasting, at));
         before.clone_from(short);
     }
 }
 
-fn judge(one: &Cluster, census: &Census, short: &[(&Pair, &Pool)], out: &mut Judging<'_>) {
-    let subject = cluster(one);
+fn judge(one: &Cluster, census: &Census, short: &[(&Pair, &Pool)], at: &Judging<'_>) -> Judged {
     if !census.has_member(&one.answered) {
-        return out.not_applicable(subject);
+        return Ok(Outcome::NotApplicable);
     }
     let missing = missing(one, census);
     if !missing.is_empty() {
-        return out.finding(subject, draft(&missing, census, out));
+        return bad(&missing, census, at).into();
     }
     let short = short.iter().filter(|(pair, _)| pair.iter().all(|id| one.answered.contains(id)));
     let named =
         |(pair, pool): &(&Pair, &Pool)| (pair.each_ref().map(|id| name(id, census)), **pool);
     let short: Vec<(Pair, Pool)> = short.map(named).collect();
     if !short.is_empty() {
-        return out.finding(subject, pools::draft(&short));
+        return pools::bad(&short).into();
     }
-    if let Some((reason, hides)) = hidden_members(one) {
-        return out.unknown(subject, reason, hides);
-    }
+    all_answered(one)?;
     // A server that tells no peers, but as many as there are, misses none.
     let others = one.answered.len() as u64 - 1;
     let all_told = one.answered.iter().all(|id| {
         let remotes = || census.servers.get(id).and_then(|server| server.remotes);
         census.routes.contains_key(id) || remotes() == Some(others)
     });
-    if all_told {
-        out.ok(subject, []);
-    } else {
-        out.unknown(subject, Reason::ServerSilent, Vec::new());
-    }
+    if all_told { Ok(Outcome::Ok) } else { Err(Reason::ServerSilent.into()) }
 }
 
 /// Ids of members that both answered and do not list each other. If only one lists the other, its
@@ -118,8 +107,8 @@ fn missing<'a>(one: &'a Cluster, census: &Census) -> Vec<[&'a SmolStr; 2]> {
     apart.map(|(first, second)| [first.0, second.0]).collect()
 }
 
-fn draft(missing: &[[&SmolStr; 2]], census: &Census, out: &Judging<'_>) -> FindingDraft {
-    let young = out.settings.millis(&YOUNG);
+fn bad(missing: &[[&SmolStr; 2]], census: &Census, at: &Judging<'_>) -> Bad {
+    let young = at.settings.millis(&YOUNG);
     let is_young = |id: &&SmolStr| {
         census.servers.get(id).and_then(|s| s.age_ms).is_some_and(|age| age < young)
     };
@@ -134,18 +123,16 @@ fn draft(missing: &[[&SmolStr; 2]], census: &Census, out: &Judging<'_>) -> Findi
     let step = Phrase::from("check that the other servers reach the route port of ").name(first);
     let evidence =
         missing.iter().flat_map(|[a, b]| [(a, b), (b, a)]).map(|(by, of)| fact(by, of, census));
-    FindingDraft {
-        severity: if passing { Severity::Info } else { Severity::Warning },
-        claim: Claim::new(Verb::HAVE, "servers without a route", step).detail(between),
-        summary: match pairs.len() {
-            1 => format!("{} and {} do not list each other", pairs[0][0], pairs[0][1]),
-            count => format!("{count} pairs of servers do not list each other"),
-        },
-        key_fields: BTreeMap::from([("kind", "apart".into())]),
-        details: json!({ "kind": "apart", "pairs": pairs }),
-        evidence: evidence.collect(),
-        members: all.into_iter().cloned().collect(),
-    }
+    let claim = Claim::new(Verb::HAVE, "servers without a route", step).detail(between);
+    let summary = match pairs.len() {
+        1 => format!("{} and {} do not list each other", pairs[0][0], pairs[0][1]),
+        count => format!("{count} pairs of servers do not list each other"),
+    };
+    Bad::new(if passing { Severity::Info } else { Severity::Warning }, claim, summary)
+        .kind("apart")
+        .detail("pairs", json!(pairs))
+        .facts(evidence)
+        .members(all.into_iter().cloned().collect())
 }
 
 fn name(id: &SmolStr, census: &Census) -> SmolStr {

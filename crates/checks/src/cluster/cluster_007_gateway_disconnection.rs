@@ -1,4 +1,7 @@
 //! `CLUSTER_007`: a server has no connection to another cluster.
+//!
+//! No table fits, because it judges the gateways that have no row: those that are only configured, and those that
+//! were connected once.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,21 +1,16 @@
 //! `CONN_001`: many clients of a server have long round trips.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use nats_hindsight_model::View;
-use nats_hindsight_model::census::SERVER_ENDPOINTS;
+use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::connection::{open, page};
-use nats_hindsight_model::rows::tables::{Connection, ConnectionPage};
-use nats_hindsight_model::rows::{Declared, Missing, Row};
-use nats_hindsight_snapshot::Endpoint;
-use serde_json::json;
+use nats_hindsight_model::rows::tables::{ConnectionPage, Server};
 
-use super::programs::{Group, Programs};
-use super::servers::{Server, open_connections};
-use crate::check::{Check, Follow, Scan};
+use crate::check::Check;
+use crate::kit::{
+    Bad, Client, Hidden, Judged, Measured, ON_CLIENTS, Outcome, RowCheck, Seen, scan,
+};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, FindingDraft, Judging, Phrase, Verb, millis_between, with_rows};
+use crate::verdict::{Claim, Judging, Phrase, Verb, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "CONN_001",
@@ -23,12 +18,10 @@ pub(super) static CHECK: Check = Check {
     title: "many clients of a server have long round trips",
     severity: Severity::Info,
     category: "Performance",
-    subject: "server",
-    required: &[&[Endpoint::CONNZ]],
-    enriching: SERVER_ENDPOINTS,
     thresholds: &[&RTT, &SHARE, &LEAST, &YOUNG],
-    scan: Scan::follow::<HighClientRtt>(),
+    scan: scan::<HighClientRtt>(),
     page: include_str!("conn_001_high_client_rtt.md"),
+    ..ON_CLIENTS
 };
 
 static RTT: Threshold = Threshold::millis("rtt", 100, "a round trip is long from here on");
@@ -49,9 +42,10 @@ struct HighClientRtt;
 /// Round trip in milliseconds, and age of the connection in milliseconds.
 type Trip = (u64, i64);
 
-impl Follow for HighClientRtt {
-    type Facts = Vec<Server<Programs<Trip>>>;
-    type State = ();
+impl RowCheck for HighClientRtt {
+    type Table = Server;
+    type Past = ();
+    const CLIENTS: bool = true;
     const COLUMNS: &'static [&'static Declared] = &[
         page::NOW.declared(),
         open::KIND.declared(),
@@ -63,79 +57,36 @@ impl Follow for HighClientRtt {
         open::IP.declared(),
     ];
 
-    fn observe(view: &View<'_>) -> Self::Facts {
-        open_connections(view, |clients| {
-            let trips: Result<Vec<Option<Trip>>, Missing> =
-                clients.iter().map(|told| trip(&told.row)).collect();
-            let measured = clients.into_iter().zip(trips?);
-            let measured = measured.filter_map(|(told, trip)| Some((told, trip?)));
-            Ok(Programs::of(measured, ("round trip", open::RTT.declared())))
-        })
-    }
-
-    fn judge((): &mut (), servers: &Self::Facts, out: &mut Judging<'_>) {
-        for server in servers {
-            let subject = server.subject.clone();
-            match &server.told {
-                Err(reason) => out.unknown(subject, *reason, Vec::new()),
-                Ok(clients) => match draft(&subject, clients, out) {
-                    Some(draft) => out.finding(subject, draft),
-                    None => out.ok(subject, []),
-                },
-            }
+    fn judge(server: &Seen<'_, Server>, (): &mut (), at: &Judging<'_>) -> Judged {
+        let (rtt, young) = (at.settings.count(&RTT), at.settings.millis(&YOUNG));
+        let is_settled = |trip: &Trip| trip.1 >= young;
+        let is_slow = |trip: &Trip| is_settled(trip) && trip.0 >= rtt;
+        let trips = Measured::of(server.clients()?, trip)?;
+        let slow = trips.share(is_settled, is_slow);
+        if !slow.reaches(&LEAST, &SHARE, at) {
+            return Ok(Outcome::Ok);
         }
+        let programs = trips.programs(is_slow, ("round trip", open::RTT.declared()));
+        let step =
+            Phrase::from("connect ").names(&programs.distinct_names()).text(" to a server nearby");
+        let claim = Claim::new(Verb::HAVE, "many clients with long round trips", step)
+            .detail(slow.to_string())
+            .explained_by("SERVER_003", Subject::clone(server.subject()));
+        let summary = format!("{slow} clients have a round trip of {rtt} ms or more");
+        Bad::new(Severity::Info, claim, summary)
+            .detail("slow", slow.part)
+            .detail("measured", slow.whole)
+            .clients(&programs, "rtt_ms", |(rtt_ms, _)| rtt_ms)
+            .into()
     }
 }
 
 /// The round trip of a connection; `None` if it is never measured, or was not yet.
-fn trip(row: &Row<'_, Connection>) -> Result<Option<Trip>, Missing> {
-    let now = row.above::<ConnectionPage>().get(page::NOW)?;
-    let age_ms = millis_between(row.get(open::START)?, now);
-    let rtt = row.get(open::RTT)?;
-    let is_measured = !rtt.is_zero() && row.get(open::PROTOCOL)? != "mqtt";
+fn trip(client: &Client<'_>) -> Result<Option<Trip>, Hidden> {
+    let now = client.row.above::<ConnectionPage>().get(page::NOW)?;
+    let age_ms = millis_between(client.get(open::START)?, now);
+    let rtt = client.get(open::RTT)?;
+    let is_measured = !rtt.is_zero() && client.get(open::PROTOCOL)? != "mqtt";
     let rtt_ms = u64::try_from(rtt.as_millis()).unwrap_or(u64::MAX);
     Ok(is_measured.then_some((rtt_ms, age_ms)))
-}
-
-fn draft(server: &Subject, clients: &Programs<Trip>, out: &Judging<'_>) -> Option<FindingDraft> {
-    let (rtt, young) = (out.settings.count(&RTT), out.settings.millis(&YOUNG));
-    let is_settled = |trip: &&Trip| trip.1 >= young;
-    let is_slow = |trip: &&Trip| trip.1 >= young && trip.0 >= rtt;
-    let all = clients.all().filter(is_settled).count() as u64;
-    let slow = clients.all().filter(is_slow).count() as u64;
-    let is_share =
-        u128::from(slow) * 100 >= u128::from(all) * u128::from(out.settings.count(&SHARE));
-    if slow < out.settings.count(&LEAST).max(1) || !is_share {
-        return None;
-    }
-    let slow_of = |group: &Group<Trip>| group.all.iter().filter(is_slow).count();
-    let groups: Vec<&Group<Trip>> =
-        clients.worst.iter().filter(|group| slow_of(group) > 0).collect();
-    let names: BTreeSet<&str> = groups.iter().map(|group| group.program.name()).collect();
-    let names: Vec<&str> = names.into_iter().collect();
-    let step = Phrase::from("connect ").names(&names).text(" to a server nearby");
-    let claim = Claim::new(Verb::HAVE, "many clients with long round trips", step)
-        .detail(format!("{slow} of {all}"))
-        .explained_by("SERVER_003", server.clone());
-    let rows = groups.iter().map(|group| {
-        let mut row = group.program.row(slow_of(group));
-        let worst = group.all.iter().filter(is_slow).map(|trip| trip.0).max();
-        row.insert("rtt_ms".to_owned(), worst.into());
-        row.into()
-    });
-    let details = json!({ "slow": slow, "measured": all });
-    Some(FindingDraft {
-        severity: Severity::Info,
-        claim,
-        summary: format!("{slow} of {all} clients have a round trip of {rtt} ms or more"),
-        key_fields: BTreeMap::new(),
-        details: with_rows(details, [("clients", rows.collect())]),
-        // The longest round trip of a program may be that of a login.
-        evidence: groups
-            .iter()
-            .filter(|group| group.all.iter().max().is_some_and(|trip| is_slow(&trip)))
-            .map(|group| group.worst.clone())
-            .collect(),
-        members: BTreeSet::new(),
-    })
 }

@@ -3,12 +3,7 @@
 mod conn_001_high_client_rtt;
 mod conn_002_client_pending_pressure;
 mod conn_003_connection_stopped;
-mod programs;
 mod reasons;
-mod servers;
-
-pub(crate) use programs::Told;
-pub(crate) use servers::{Server as ListedServer, open_connections};
 
 use crate::check::Check;
 

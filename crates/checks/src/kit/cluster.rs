@@ -13,8 +13,9 @@ use smol_str::SmolStr;
 
 use super::entries::{Entries, Seen};
 use super::hidden::Hidden;
+use super::rows::{is_heard, since_before};
 use super::server::ON_SERVERS;
-use super::{Judged, Outcome, is_heard, since_before};
+use super::{Judged, Outcome, report};
 use crate::check::{Check, Follow, Scan};
 use crate::report::Subject;
 use crate::subjects::{cluster as subject_of, clusters, hidden_members, no_server_answered};
@@ -62,28 +63,46 @@ impl<C: ClusterCheck> Follow for Clusters<C> {
         pasts.retain(|key, _| keys.contains(key));
         let servers = by_cluster(&clusters.all, entries, C::OR_STATSZ);
         for (cluster, members) in clusters.all.iter().zip(servers) {
-            if cluster.answered.is_empty() {
-                no_server_answered(cluster, out, |_, _| ());
-                continue;
-            }
-            if !census.has_member(&cluster.answered) {
-                out.not_applicable(subject_of(cluster));
-                continue;
-            }
-            let (past, heard) = pasts.entry(cluster.key.clone()).or_default();
-            let subject = subject_of(cluster);
-            let judged = judge::<C>(cluster, members, past, out);
-            let last = if is_heard(&judged) { heard.replace(out.context.time) } else { *heard };
-            let judged = if C::SINCE_BEFORE { since_before(judged, last, out) } else { judged };
-            match judged {
-                Ok(Outcome::Ok) => out.ok(subject, []),
-                Ok(Outcome::NotApplicable) => out.not_applicable(subject),
-                Ok(Outcome::Ended(because)) => out.ended(subject, because),
-                Ok(Outcome::Bad(bad)) => out.finding(subject, bad.draft(Vec::new())),
-                Err(hidden) => out.unknown(subject, hidden.reason, hidden.by),
-            }
+            judge_cluster(cluster, out, |at| {
+                if !census.has_member(&cluster.answered) {
+                    return Ok(Outcome::NotApplicable);
+                }
+                let (past, heard) = pasts.entry(cluster.key.clone()).or_default();
+                let judged = judge::<C>(cluster, members, past, at);
+                let last = if is_heard(&judged) { heard.replace(at.context.time) } else { *heard };
+                if C::SINCE_BEFORE { since_before(judged, last, at) } else { judged }
+            });
         }
     }
+}
+
+/// Judges each cluster of the next epoch in which a server answered. The others were renamed, or are `unknown`.
+pub(crate) fn judge_clusters(
+    tracker: &mut ClusterTracker,
+    census: &TrackedCensus,
+    out: &mut Judging<'_>,
+    judge: impl Fn(&Cluster, &Judging<'_>) -> Judged,
+) {
+    for cluster in &clusters(tracker, census, out).all {
+        judge_cluster(cluster, out, |at| judge(cluster, at));
+    }
+}
+
+fn judge_cluster(
+    cluster: &Cluster,
+    out: &mut Judging<'_>,
+    judge: impl FnOnce(&Judging<'_>) -> Judged,
+) {
+    if cluster.answered.is_empty() {
+        no_server_answered(cluster, out, |_, _| ());
+    } else {
+        report(subject_of(cluster), judge(out), out);
+    }
+}
+
+/// Fails if a cluster may have members that did not answer.
+pub(crate) fn all_answered(cluster: &Cluster) -> Result<(), Hidden> {
+    hidden_members(cluster).map_or(Ok(()), |(reason, by)| Err(Hidden { reason, by }))
 }
 
 /// The servers that answered in each cluster.
@@ -123,8 +142,6 @@ fn judge<C: ClusterCheck>(
         let by = untold.iter().map(|server| Subject::clone(server.subject())).collect();
         return Err(Hidden { by, ..hidden });
     }
-    match hidden_members(cluster) {
-        Some((reason, by)) => Err(Hidden { reason, by }),
-        None => judged,
-    }
+    all_answered(cluster)?;
+    judged
 }

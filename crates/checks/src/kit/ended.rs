@@ -3,14 +3,16 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use nats_hindsight_model::View;
 use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::tables::connection::closed;
 use nats_hindsight_model::rows::tables::{ClosedConnection, ClosedPage, Server};
+use nats_hindsight_model::rows::{Row, Scope};
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
-use super::entries::Seen;
-use crate::verdict::Judging;
+use super::{Client, Hidden, Link, Seen};
+use crate::verdict::{Judging, Reason};
 
 /// Most groups in the details of a finding.
 const SHOWN: usize = 50;
@@ -29,7 +31,34 @@ struct Group {
     pending: u64,
 }
 
-impl Seen<'_, Server> {
+/// For each server that lists closed connections, by its id: the place of its first page that was not restricted
+/// to an account or a subject.
+pub(super) fn unrestricted<'a>(view: &View<'a>) -> BTreeMap<&'a str, Result<usize, Reason>> {
+    let is_whole = |scope: &Scope| scope.account.is_none() && scope.subject.is_none();
+    let mut pages: BTreeMap<&str, Vec<bool>> = BTreeMap::new();
+    for page in view.replies::<ClosedPage>() {
+        pages.entry(page.server).or_default().push(page.scope.is_none_or(is_whole));
+    }
+    let first =
+        |whole: Vec<bool>| whole.iter().position(|is| *is).ok_or(Reason::ConnectionsSelected);
+    pages.into_iter().map(|(id, whole)| (id, first(whole))).collect()
+}
+
+/// The last connections of any kind that a server closed.
+pub(crate) type Closed<'a> = Vec<Client<'a, ClosedConnection>>;
+
+impl<'a> Seen<'a, Server> {
+    /// The list of the last connections that it closed, and its rows. A list of only some connections, such as
+    /// those of services, does not count.
+    pub(crate) fn closed(&self) -> Result<(Row<'a, ClosedPage>, Closed<'a>), Hidden> {
+        let process = self.context();
+        let at = process.all_closed.unwrap_or(Err(Reason::ServerSilent))?;
+        let told = process.closed.get(at).ok_or(Reason::ServerSilent)?;
+        let page = told.read::<ClosedPage>()?;
+        let client = |row| Client::new(Link::new(told, row), self.subject());
+        Ok((page, page.below().map(client).collect()))
+    }
+
     /// The connections that ended since the epoch before for a reason that begins like this. In the
     /// first epoch these are all that the server still lists.
     pub(crate) fn ended(&self, reason: &str, at: &Judging<'_>) -> Ended {

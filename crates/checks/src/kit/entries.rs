@@ -12,9 +12,11 @@ use nats_hindsight_snapshot::lines::{CaptureLine, Status};
 use smol_str::SmolStr;
 
 use super::attendance::Attendance;
+use super::clients::ClientLists;
 use super::hidden::Hidden;
 use super::history::{self, History};
 use super::identity::Identity;
+use super::outcome::Judged;
 use crate::report::Subject;
 use crate::verdict::{Citation, Fact, Judging, Reason, Subjects};
 
@@ -31,6 +33,9 @@ pub(crate) trait Entity: Table + Sized + 'static {
     /// Whether a check forgets what it knew of a subject that was recreated. Checks on streams do not:
     /// some of them report just that.
     const FORGOTTEN_IF_RECREATED: bool = true;
+
+    /// Whether subjects are so few that all are remembered until they end, also those without a finding.
+    const NEVER_FORGOTTEN: bool = false;
 
     /// What tells the subject from another one of the same name.
     fn identity(_: &Seen<'_, Self>) -> Option<Identity> {
@@ -56,6 +61,17 @@ pub(crate) trait Entity: Table + Sized + 'static {
     /// The servers whose silence may hide subjects that nobody else tells of.
     fn entries_of_silent(_: &View<'_>) -> Vec<Entry<Self>> {
         Vec::new()
+    }
+
+    /// The servers that did not tell their rows, for a table that names them in the verdicts on the subjects
+    /// that they hide, and gives them no verdict of their own.
+    fn untold(_: &View<'_>) -> Option<Hidden> {
+        None
+    }
+
+    /// What every check says of a remembered subject that has no row any more.
+    fn judge_lost(_: &Subject, _: &Entries<Self>) -> Option<Judged> {
+        None
     }
 }
 
@@ -121,6 +137,8 @@ pub(crate) struct Entries<T: Entity> {
     pub(super) silent: Vec<(Arc<Subject>, Reason)>,
     /// Whether a server that may have further subjects did not tell its rows.
     pub(super) incomplete: bool,
+    /// What [`Entity::untold`] says.
+    pub(super) untold: Option<Hidden>,
     /// Who answered.
     pub(crate) attendance: Arc<Attendance>,
 }
@@ -141,7 +159,8 @@ impl<T: Entity> Entries<T> {
             silent.filter_map(|entry| Some((entry.subject, entry.row.err()?.reason))).collect();
         let is_told = T::KIND.endpoint() != Endpoint::JSZ || are_streams_told(view);
         let subjects = all.iter().map(|entry| Arc::clone(&entry.subject)).collect();
-        Self { all, subjects, incomplete: !is_told || !silent.is_empty(), silent, attendance }
+        let incomplete = !is_told || !silent.is_empty();
+        Self { all, subjects, incomplete, silent, untold: T::untold(view), attendance }
     }
 
     /// How many subjects there are.
@@ -159,7 +178,13 @@ impl<T: Entity> Entries<T> {
         &'a self,
         history: &'a History,
     ) -> impl Iterator<Item = Seen<'a, T>> {
-        (0..self.all.len()).map(move |at| Seen { entries: self, history, at, or_statsz: false })
+        (0..self.all.len()).map(move |at| Seen {
+            entries: self,
+            history,
+            at,
+            or_statsz: false,
+            clients: None,
+        })
     }
 }
 
@@ -177,11 +202,13 @@ fn are_streams_told(view: &View<'_>) -> bool {
 
 /// A subject as a check sees it.
 pub(crate) struct Seen<'a, T: Entity> {
-    entries: &'a Entries<T>,
+    pub(super) entries: &'a Entries<T>,
     history: &'a History,
     at: usize,
     /// Whether the second best row will do.
     or_statsz: bool,
+    /// The clients of all servers, if the check asks for them.
+    pub(super) clients: Option<&'a ClientLists>,
 }
 
 impl<'a, T: Entity> Seen<'a, T> {
@@ -192,6 +219,11 @@ impl<'a, T: Entity> Seen<'a, T> {
     /// The same subject, for a check that can do with the row of STATSZ or not.
     pub(super) fn or_statsz(&self, or_statsz: bool) -> Self {
         Self { or_statsz, ..*self }
+    }
+
+    /// The same subject, for a check that reads clients or not.
+    pub(super) fn with_clients(&self, clients: Option<&'a ClientLists>) -> Self {
+        Self { clients, ..*self }
     }
 
     /// The subject.
@@ -257,7 +289,7 @@ impl<'a, T: Entity> Seen<'a, T> {
     pub(crate) fn other(&self, subject: &Subject) -> Option<Seen<'a, T>> {
         let all = &self.entries.all;
         let at = all.binary_search_by(|entry| (*entry.subject).cmp(subject)).ok()?;
-        Some(Seen { entries: self.entries, history: self.history, at, or_statsz: false })
+        Some(Seen { at, or_statsz: false, ..*self })
     }
 
     /// Whether all servers that may have further subjects told their rows.
@@ -270,7 +302,7 @@ impl<'a, T: Entity> Seen<'a, T> {
         &self,
         is_near: impl Fn(&Subject) -> bool,
     ) -> impl Iterator<Item = Seen<'a, T>> {
-        let Self { entries, history, at, or_statsz } = *self;
+        let Self { entries, history, at, or_statsz, clients } = *self;
         let near = |at: &usize| is_near(&entries.all[*at].subject);
         let from = (0..at).rev().take_while(near).last().unwrap_or(at);
         let to = (at..entries.all.len()).take_while(near).last().map_or(at, |last| last + 1);
@@ -279,6 +311,7 @@ impl<'a, T: Entity> Seen<'a, T> {
             history,
             at,
             or_statsz,
+            clients,
         })
     }
 

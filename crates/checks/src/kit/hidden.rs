@@ -13,6 +13,15 @@ pub(crate) struct Hidden {
 }
 
 impl Hidden {
+    /// Why these servers hide something. A verdict has one reason, so the first in the order of reasons counts,
+    /// with the servers that have it.
+    pub(crate) fn of_servers(servers: impl IntoIterator<Item = (Subject, Reason)>) -> Option<Self> {
+        let servers: Vec<(Subject, Reason)> = servers.into_iter().collect();
+        let reason = servers.iter().map(|(_, reason)| *reason).min()?;
+        let by = servers.into_iter().filter(|(_, own)| *own == reason).map(|(server, _)| server);
+        Some(Self { reason, by: by.collect() })
+    }
+
     /// Who hides the answer.
     pub(crate) fn by(&self) -> &[Subject] {
         &self.by

@@ -1,14 +1,16 @@
 //! What a check says of a row.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::Declared;
 use serde_json::{Map, Value};
+use smol_str::SmolStr;
 
 use super::hidden::Hidden;
 use crate::report::{Severity, Subject};
-use crate::verdict::{Claim, Fact, FindingDraft};
+use crate::verdict::{Claim, Fact, FindingDraft, Judging};
 
 /// The verdict on a row, or why there is none.
 pub(crate) type Judged = Result<Outcome, Hidden>;
@@ -33,16 +35,29 @@ impl Outcome {
     }
 }
 
+/// Adds the verdict on a subject. A finding cites only the facts that it was given.
+pub(crate) fn report(subject: impl Into<Arc<Subject>>, judged: Judged, out: &mut Judging<'_>) {
+    match judged {
+        Ok(Outcome::Ok) => out.ok(subject, []),
+        Ok(Outcome::NotApplicable) => out.not_applicable(subject),
+        Ok(Outcome::Ended(because)) => out.ended(subject, because),
+        Ok(Outcome::Bad(bad)) => out.finding(subject, bad.draft(Vec::new())),
+        Err(hidden) => out.unknown(subject, hidden.reason, hidden.by),
+    }
+}
+
 /// Something is wrong with a subject.
 pub(crate) struct Bad {
     severity: Severity,
     claim: Claim,
     summary: String,
-    kind: Option<&'static str>,
+    /// The field whose change the report shows.
+    key: Option<(&'static str, Value)>,
     details: Map<String, Value>,
     /// The columns that are evidence; all that the check reads if it does not choose.
     pub(super) columns: Option<Vec<&'static Declared>>,
     facts: Vec<Fact>,
+    members: BTreeSet<SmolStr>,
 }
 
 impl Bad {
@@ -52,16 +67,28 @@ impl Bad {
             severity,
             claim,
             summary: summary.into(),
-            kind: None,
+            key: None,
             details: Map::new(),
             columns: None,
             facts: Vec::new(),
+            members: BTreeSet::new(),
         }
     }
 
     /// A word for what it is. The report shows when it changes.
     pub(crate) fn kind(self, kind: &'static str) -> Self {
-        Self { kind: Some(kind), ..self }
+        self.key("kind", kind).detail("kind", kind)
+    }
+
+    /// The value whose change the report shows, where that is not a kind.
+    pub(crate) fn key(self, name: &'static str, value: &str) -> Self {
+        Self { key: Some((name, value.into())), ..self }
+    }
+
+    /// The servers concerned, where the subject is a cluster. Another track closes the finding only if it sees
+    /// all of them.
+    pub(crate) fn members(self, members: BTreeSet<SmolStr>) -> Self {
+        Self { members, ..self }
     }
 
     /// Names the finding that explains it, if there may be one.
@@ -105,15 +132,14 @@ impl Bad {
         let values = values.map(|(column, fact)| (column.name.to_lowercase(), fact.value.clone()));
         let mut details: Map<String, Value> = values.collect();
         details.extend(self.details);
-        details.extend(self.kind.map(|kind| ("kind".to_owned(), kind.into())));
         FindingDraft {
             severity: self.severity,
             claim: self.claim,
             summary: self.summary,
-            key_fields: self.kind.map(|kind| ("kind", kind.into())).into_iter().into_map(),
+            key_fields: self.key.into_iter().into_map(),
             details: Value::Object(details),
             evidence: told.into_iter().map(|(_, fact)| fact).chain(self.facts).collect(),
-            members: BTreeSet::new(),
+            members: self.members,
         }
     }
 }

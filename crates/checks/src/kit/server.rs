@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use nats_hindsight_model::View;
-use nats_hindsight_model::census::Census;
+use nats_hindsight_model::census::{Census, SERVER_ENDPOINTS};
 use nats_hindsight_model::epoch::{AccountzRecord, ToldReply};
 use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::{
@@ -44,6 +44,10 @@ pub(crate) const ON_SERVER_LOAD: Check =
 /// What all checks on the health of servers declare.
 pub(crate) const ON_HEALTH: Check = Check { required: &[&[Endpoint::HEALTHZ]], ..ON_SERVERS };
 
+/// What all checks on the clients of a server declare.
+pub(crate) const ON_CLIENTS: Check =
+    Check { required: &[&[Endpoint::CONNZ]], enriching: SERVER_ENDPOINTS, ..ON_SERVERS };
+
 /// What is known of a server besides its row.
 #[derive(Default)]
 pub(crate) struct Process {
@@ -63,6 +67,9 @@ pub(crate) struct Process {
     pub(crate) open: Vec<ToldRow>,
     /// The pages of the connections that ended.
     pub(crate) closed: Vec<ToldRow>,
+    /// Which of them was not restricted to an account or a subject, or why there is none. `None` if the server
+    /// is silent.
+    pub(super) all_closed: Option<Result<usize, Reason>>,
     /// Its links to other clusters.
     pub(crate) gateways: Option<ToldRow>,
     /// The accounts that it knows.
@@ -184,6 +191,8 @@ fn of_servers<T: Entity<Context = Process>>(view: &View<'_>) -> Vec<Entry<T>> {
     let mut statsz = told(&census, view.statsz_rows());
     let mut open = told(&census, view.replies::<ConnectionPage>());
     let mut closed = told(&census, view.replies::<ClosedPage>());
+    let unrestricted = super::ended::unrestricted(view);
+    let closed_unheard = Err(unheard(view, &Endpoint::CONNZ_CLOSED));
     let mut gateways = told(&census, view.replies::<Gateways>());
     let mut jetstream = told(&census, view.replies::<JetStream>());
     let domains: BTreeMap<&SmolStr, &SmolStr> = view
@@ -205,6 +214,7 @@ fn of_servers<T: Entity<Context = Process>>(view: &View<'_>) -> Vec<Entry<T>> {
             statsz: last(statsz.remove(id.as_str())),
             open: open.remove(id.as_str()).unwrap_or_default(),
             closed: closed.remove(id.as_str()).unwrap_or_default(),
+            all_closed: Some(unrestricted.get(id.as_str()).copied().unwrap_or(closed_unheard)),
             gateways: last(gateways.remove(id.as_str())),
             accounts: accounts.get(id).copied().cloned(),
             accounts_asked: !accounts.is_empty(),

@@ -1,7 +1,6 @@
 //! Checks about users.
 
 mod hint_004_credentials_expiring;
-mod logins;
 mod user_001_bearer_token_user;
 mod user_002_excessive_user_connections;
 

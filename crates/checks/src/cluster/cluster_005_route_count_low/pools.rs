@@ -11,11 +11,9 @@ use nats_hindsight_snapshot::Endpoint;
 use serde_json::json;
 use smol_str::SmolStr;
 
+use crate::kit::{Bad, Pair};
 use crate::report::Severity;
-use crate::verdict::{Citation, Claim, FindingDraft, Phrase, Verb};
-
-/// Two servers, by id, in order.
-pub(super) type Pair = [SmolStr; 2];
+use crate::verdict::{Citation, Claim, Phrase, Verb};
 
 /// The size of a pool, and whether the reply that tells it came without an envelope.
 pub(super) type Pool = (u64, bool);
@@ -51,7 +49,7 @@ pub(super) fn incomplete(view: &View<'_>) -> BTreeMap<Pair, Pool> {
 }
 
 /// The finding about incomplete pools of a cluster, each pair by names.
-pub(super) fn draft(short: &[(Pair, Pool)]) -> FindingDraft {
+pub(super) fn bad(short: &[(Pair, Pool)]) -> Bad {
     let pairs: Vec<&Pair> = short.iter().map(|(pair, _)| pair).collect();
     let [first, second] = pairs[0];
     let step = Phrase::from("look in the logs of ").names(pairs[0]).text(" for route errors");
@@ -59,13 +57,11 @@ pub(super) fn draft(short: &[(Pair, Pool)]) -> FindingDraft {
     let fact = |([first, _], (size, bare)): &(Pair, Pool)| {
         Citation::data(Endpoint::VARZ, first, *bare).fact("pool size", *size, "cluster.pool_size")
     };
-    FindingDraft {
-        severity: Severity::Info,
-        claim: Claim::new(Verb::HAVE, "servers with too few routes", step).detail(between),
-        summary: "some accounts are cut off between two servers, the others are not".into(),
-        key_fields: BTreeMap::from([("kind", "pool".into())]),
-        details: json!({ "kind": "pool", "pairs": pairs }),
-        evidence: short.iter().map(fact).collect(),
-        members: pairs.into_iter().flatten().cloned().collect(),
-    }
+    let claim = Claim::new(Verb::HAVE, "servers with too few routes", step).detail(between);
+    let summary = "some accounts are cut off between two servers, the others are not";
+    Bad::new(Severity::Info, claim, summary)
+        .kind("pool")
+        .detail("pairs", json!(pairs))
+        .facts(short.iter().map(fact))
+        .members(pairs.into_iter().flatten().cloned().collect())
 }

@@ -1,0 +1,154 @@
+//! Clusters, by the routes between their servers.
+
+use std::collections::BTreeMap;
+use std::marker::PhantomData;
+use std::sync::Arc;
+
+use nats_hindsight_model::View;
+use nats_hindsight_model::census::SERVER_ENDPOINTS;
+use nats_hindsight_model::clusters::{Cluster, ClusterTracker, TrackedCensus};
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::link::route;
+use nats_hindsight_model::rows::tables::{Route, Routing};
+use nats_hindsight_snapshot::Endpoint;
+use smol_str::SmolStr;
+
+use super::account::told;
+use super::{Hidden, Judged, Link, ON_CLUSTERS, Outcome, ToldRow, all_answered, judge_clusters};
+use crate::check::{Check, Follow, Scan};
+use crate::report::Subject;
+use crate::subjects::seat_of;
+use crate::verdict::{Judging, Reason};
+
+/// What all checks on routes declare. Their columns include `route::ID` and `route::REMOTE_ID`.
+pub(crate) const ON_ROUTES: Check =
+    Check { required: &[&[Endpoint::ROUTEZ]], enriching: SERVER_ENDPOINTS, ..ON_CLUSTERS };
+
+/// A check that judges the routes of a cluster together. Unlike a check on its servers, it needs no VARZ.
+pub(crate) trait RouteCheck: 'static {
+    /// The columns that it reads.
+    const COLUMNS: &'static [&'static Declared];
+
+    /// Judges the routes that are listed. If there may be others, only a finding counts.
+    fn judge(mesh: &Mesh<'_>, at: &Judging<'_>) -> Judged;
+}
+
+/// The scan of a check on routes.
+pub(crate) const fn scan_routes<C: RouteCheck>() -> Scan {
+    Scan::follow::<Meshes<C>>()
+}
+
+/// Ids of two servers, in order.
+pub(crate) type Pair = [SmolStr; 2];
+
+/// The replies to ROUTEZ that list any route, each with the id of its server.
+struct RouteLists {
+    census: Arc<TrackedCensus>,
+    lists: Vec<(SmolStr, ToldRow)>,
+}
+
+/// The routes of one cluster.
+pub(crate) struct Mesh<'a> {
+    cluster: &'a Cluster,
+    all: &'a RouteLists,
+}
+
+impl<'a> Mesh<'a> {
+    /// Whether only one server answered, which needs no routes.
+    pub(crate) fn is_alone(&self) -> bool {
+        self.cluster.answered.len() == 1
+    }
+
+    /// The pairs of servers of which some route stands out, each with all its routes as both ends list them: a
+    /// pool has several. Both ends have to list theirs.
+    pub(crate) fn pairs_with(
+        &self,
+        stands_out: impl Fn(&Link<'a, Route>) -> bool,
+    ) -> BTreeMap<Pair, Vec<Link<'a, Route>>> {
+        // A server that does not tell its cluster is one by itself, so a route may join two. Then it counts for the
+        // server with the lower id.
+        let is_own = |pair: &Pair| {
+            self.cluster.answered.contains(&pair[0]) && pair.iter().all(|id| self.lists_routes(id))
+        };
+        let all = || self.all.lists.iter().flat_map(routes);
+        let found = all().filter(|(_, link)| stands_out(link)).filter_map(pair);
+        let found = found.filter(|(pair, _)| is_own(pair));
+        let mut pairs: BTreeMap<Pair, Vec<_>> = found.map(|(pair, _)| (pair, Vec::new())).collect();
+        if !pairs.is_empty() {
+            for (pair, link) in all().filter_map(pair) {
+                pairs.entry(pair).and_modify(|links| links.push(link));
+            }
+        }
+        pairs
+    }
+
+    /// The routes of this cluster and of all others.
+    pub(crate) fn routes_of_system(&self) -> impl Iterator<Item = Link<'a, Route>> + use<'a> {
+        self.all.lists.iter().flat_map(routes).map(|(_, link)| link)
+    }
+
+    /// The name of a server, by its id.
+    pub(crate) fn name(&self, id: &SmolStr) -> SmolStr {
+        self.all.census.servers.get(id).map_or(id, |server| &server.name).clone()
+    }
+
+    /// The seat of a server that answered, by its id.
+    pub(crate) fn seat(&self, id: &SmolStr) -> Option<Subject> {
+        self.all.census.servers.get(id).map(|server| seat_of(id, server))
+    }
+
+    fn lists_routes(&self, id: &SmolStr) -> bool {
+        self.all.census.routes.contains_key(id)
+    }
+
+    /// What becomes of a verdict if routes may be missing.
+    fn if_all_tell(&self, judged: Judged) -> Judged {
+        if matches!(judged, Ok(Outcome::Bad(_))) {
+            return judged;
+        }
+        all_answered(self.cluster)?;
+        let is_listed = || self.cluster.answered.iter().all(|id| self.lists_routes(id));
+        match judged {
+            Ok(Outcome::Ok) if !is_listed() => Err(Hidden::from(Reason::ServerSilent)),
+            other => other,
+        }
+    }
+}
+
+/// The routes in a reply, each with the id of the server that lists it.
+fn routes((id, told): &(SmolStr, ToldRow)) -> impl Iterator<Item = (&SmolStr, Link<'_, Route>)> {
+    let rows = told.read::<Routing>().into_iter().flat_map(|list| list.below());
+    rows.map(move |row| (id, Link::new(told, row)))
+}
+
+fn pair<'a>((by, link): (&SmolStr, Link<'a, Route>)) -> Option<(Pair, Link<'a, Route>)> {
+    let mut pair = [by.clone(), link.get(route::REMOTE_ID).ok()?];
+    pair.sort();
+    Some((pair, link))
+}
+
+/// Makes a check on routes follow the sequence.
+struct Meshes<C>(PhantomData<C>);
+
+impl<C: RouteCheck> Follow for Meshes<C> {
+    type Facts = Arc<RouteLists>;
+    type State = ClusterTracker;
+    const COLUMNS: &'static [&'static Declared] = C::COLUMNS;
+
+    fn observe(view: &View<'_>) -> Self::Facts {
+        view.shared(|| {
+            let census = view.census();
+            let rows =
+                view.rows::<Routing>().filter(|(.., row)| row.below::<Route>().next().is_some());
+            let lists = rows.map(|(id, bare, row)| (id.into(), told(&census, id, bare, &row)));
+            RouteLists { lists: lists.collect(), census }
+        })
+    }
+
+    fn judge(tracker: &mut ClusterTracker, all: &Self::Facts, out: &mut Judging<'_>) {
+        judge_clusters(tracker, &all.census, out, |cluster, at| {
+            let mesh = Mesh { cluster, all };
+            mesh.if_all_tell(C::judge(&mesh, at))
+        });
+    }
+}

@@ -93,6 +93,41 @@ fn a_check_requires_what_its_kinds_of_subjects_require() {
     }
 }
 
+/// A misspelt code in `explained_by`, `explained_by_any` or `TOLD_BY` matches no finding, and nothing else fails.
+/// Codes also reach these through constants and closures, so every literal that has the shape of a code counts.
+#[test]
+fn every_code_that_a_check_names_exists() {
+    let codes: BTreeSet<&str> = registry::all().iter().map(|check| check.code).collect();
+    let mut named = BTreeSet::new();
+    let mut paths = vec![workspace_root().join("crates/checks/src")];
+    while let Some(path) = paths.pop() {
+        if path.is_dir() {
+            paths.extend(std::fs::read_dir(&path).unwrap().map(|entry| entry.unwrap().path()));
+        } else if path.extension().is_some_and(|extension| extension == "rs") {
+            let source = std::fs::read_to_string(&path).unwrap();
+            let product = source.split("#[cfg(test)]").next().unwrap();
+            let lines = product.lines().filter(|line| !line.trim_start().starts_with("code: "));
+            for code in lines.flat_map(|line| line.split('"')).filter(|text| is_like_a_code(text)) {
+                assert!(codes.contains(code), "{}: there is no check {code}", path.display());
+                named.insert(code.to_owned());
+            }
+        }
+    }
+    assert!(named.contains("HINT_001"), "the codes in `explained_by` were not found");
+    for code in registry::all().iter().flat_map(|check| check.told_by()) {
+        assert!(named.contains(*code), "{code} of `TOLD_BY` was not found");
+    }
+}
+
+/// Whether a text is a word and a number, such as `HINT_001` or `Hint_01`.
+fn is_like_a_code(text: &str) -> bool {
+    text.rsplit_once('_').is_some_and(|(family, number)| {
+        family.starts_with(|first: char| first.is_ascii_uppercase())
+            && family.bytes().all(|b| b.is_ascii_alphabetic() || b == b'_')
+            && number.parse::<u16>().is_ok()
+    })
+}
+
 #[test]
 fn a_check_is_found_by_code_and_slug_and_suggested_after_a_typo() {
     for check in registry::all() {

@@ -1,6 +1,6 @@
 //! Every piece of evidence in every report can be found in its recording.
 //!
-//! `docs/evidence.md` explains the lookup to readers. This program does the same, without knowledge
+//! `docs/reports.md` explains the lookup to readers. This program does the same, without knowledge
 //! of the checks.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,7 +1,7 @@
 //! The fuzz targets on mutations of recordings, always the same ones.
 //!
 //! This uses its own loop instead of proptest. No strategy makes bytes that begin as a recording,
-//! and libFuzzer shrinks failing inputs (`docs/fuzzing.md`).
+//! and libFuzzer shrinks failing inputs (`CONTRIBUTING.md`).
 
 use nats_hindsight_snapshot::wire::{Connection, SoundConnz, fields_of};
 use nats_hindsight_tests::targets::{self, seeds};

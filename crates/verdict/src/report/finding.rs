@@ -198,7 +198,7 @@ pub struct Change {
     pub face: BTreeMap<&'static str, Value>,
 }
 
-/// A recorded value that a finding rests on. `docs/evidence.md` says how to find it in the recording.
+/// A recorded value that a finding rests on. `docs/reports.md` says how to find it in the recording.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 pub struct Evidence {
     /// Name of the fact.

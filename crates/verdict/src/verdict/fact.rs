@@ -1,6 +1,6 @@
 //! Facts that a finding rests on, each with the place in the recording where it stands.
 //!
-//! `docs/evidence.md` says how a reader finds that place; a test finds it for every fact of every
+//! `docs/reports.md` says how a reader finds that place; a test finds it for every fact of every
 //! report.
 
 use nats_hindsight_model::census::Sourced;

@@ -40,7 +40,11 @@ use args::{Cli, Command};
 use error::CliError;
 
 /// An epoch consists of tens of thousands of short texts that one thread allocates and another
-/// frees.
+/// frees, which makes an analysis a quarter faster with mimalloc than with glibc.
+///
+/// It also replaces `malloc` for C code (feature `override`): a second allocator for zstd reserves so
+/// much address space that hostile files no longer fit into 512 MiB. We use version 2 because it returns
+/// memory after 10 ms, where version 3 takes a second.
 #[global_allocator]
 static ALLOCATOR: MiMalloc = MiMalloc;
 

@@ -33,7 +33,8 @@ pub struct Reader<'a> {
     container: &'a Container,
     source: &'a dyn ReadAt,
     inflater: Decompress,
-    /// Inflates sound entries at once.
+    /// Inflates sound entries at once. On the small entries of an archive, libdeflate takes two thirds
+    /// of the time of zlib-rs, but it cannot read in chunks, as the manifest and damaged archives need.
     at_once: Decompressor,
     window: Window,
     unpacked: Vec<u8>,

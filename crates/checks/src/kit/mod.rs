@@ -86,6 +86,9 @@ use crate::report::Subject;
 use crate::verdict::Judging;
 
 /// A check that judges the rows of a table one by one.
+///
+/// The engine keeps the rows of an epoch until they are judged, so such a check extracts no facts of its own. The
+/// cost is that the selected columns of a few epochs are in memory at once.
 pub(crate) trait RowCheck: 'static {
     /// The table.
     type Table: Entity;

@@ -1,4 +1,7 @@
 //! Clusters in which every seat is as it was in the epoch before. Most are, and these are not put together again.
+//!
+//! The tracker hands on the previous epoch's cluster, so checks have nothing to compare. The test for steadiness must
+//! therefore cover everything that a [`Cluster`] is made of.
 
 use std::collections::HashMap;
 

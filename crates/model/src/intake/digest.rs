@@ -1,4 +1,7 @@
 //! The digest of an archive, which takes longer than opening the archive.
+//!
+//! Digests tell several inputs apart, so opening waits for them. That of a single archive is needed only for
+//! the report, and is computed on an extra thread while the archive is judged.
 
 use std::io;
 use std::panic::resume_unwind;

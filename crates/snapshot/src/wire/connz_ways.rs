@@ -1,6 +1,7 @@
 //! Reads a sound page of CONNZ along known ways. These pages are a third of what is read of an archive.
 //!
 //! The structs read all other pages, and say what is wrong with them. The fuzz target `json` holds the two together.
+//! A new field of a connection has to be added in both.
 
 use std::borrow::Cow;
 use std::ops::Range;

@@ -15,7 +15,7 @@ use crate::excerpt::ConfigError;
 use crate::time::Span;
 use crate::{names, value};
 
-const SECTIONS: &[&str] =
+pub(crate) const SECTIONS: &[&str] =
     &["checks", "accepted", "retired", "may_be_zero", "allowed_mix", "inventory", "own_checks"];
 
 const ACCEPTED: &[&str] = &["check", "subject", "reason", "owner", "until"];

@@ -141,4 +141,6 @@ fn set_one(argument: &str, rules: &Rules, settings: &mut Settings) -> Result<(),
 }
 
 #[cfg(test)]
+mod documented;
+#[cfg(test)]
 mod tests;

@@ -1,10 +1,8 @@
-//! Accepted reports: the results of each check on every recording, a few whole reports, and the
-//! outputs in the README.
+//! Accepted reports: the results of each check on every recording, and a few whole reports.
 //!
 //! `INSTA_UPDATE=always` accepts what is printed now. Read the diff before you commit it.
 
 mod checks;
-mod readme;
 mod whole;
 
 use std::panic::catch_unwind;

@@ -1,10 +1,11 @@
 //! A few whole reports, printed by the real binary. The list of their checks is fixed, so that a
 //! new check does not change them.
 
+use assert_cmd::Command;
+use nats_hindsight_tests::recording::fixtures;
 use nats_hindsight_tests::schema;
 use nats_hindsight_tests::verdicts::{SCALED, TESTED_IN_CODE, as_arguments};
 
-use super::readme::hindsight;
 use super::{accepted, assert_accepted};
 
 /// The recordings, and in which formats their reports are accepted:
@@ -21,6 +22,13 @@ const REPORTS: [(&str, &[&str]); 5] = [
     ("clean-stop", &["text", "json"]),
     ("hostile-names", &["text"]),
 ];
+
+/// The binary, at the root of the workspace.
+fn hindsight() -> Command {
+    let mut command = Command::new(nats_hindsight_testkit::hindsight().unwrap());
+    command.current_dir(fixtures().join(".."));
+    command
+}
 
 fn report(scenario: &str, format: &str) -> String {
     let run = hindsight()

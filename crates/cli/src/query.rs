@@ -32,7 +32,7 @@ pub(crate) fn run(
 
 fn missing() -> CliError {
     CliError::Usage(format!(
-        "{PROGRAM} is not installed; build it with `cargo install --path query` in the source, or put it \
+        "{PROGRAM} is not installed; build it with `cargo install --locked --path query` in the source, or put it \
          beside `hindsight`"
     ))
 }

@@ -40,7 +40,8 @@ Exit codes:
 const EVERY: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Args)]
-#[command(after_help = EXAMPLES)]
+// Without its own long help, `--help` would show that of the flattened options of `collect`.
+#[command(after_help = EXAMPLES, after_long_help = EXAMPLES)]
 pub(crate) struct GateArgs {
     /// All instances of a service run this version, and there are as many as before.
     #[arg(long, value_name = "NAME=VERSION", value_parser = condition::wanted, help_heading = "Conditions")]

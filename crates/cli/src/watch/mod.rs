@@ -41,7 +41,8 @@ Examples:
 const EVERY: Duration = Duration::from_mins(1);
 
 #[derive(Debug, Args)]
-#[command(after_help = EXAMPLES)]
+// Without its own long help, `--help` would show that of the flattened options of `collect`.
+#[command(after_help = EXAMPLES, after_long_help = EXAMPLES)]
 pub(crate) struct WatchArgs {
     #[command(flatten)]
     collect: CollectArgs,

@@ -1,8 +1,7 @@
-//! Sorting and ordered maps that are quick to build.
+//! Sorting and ordered maps whose callers share one copy of the sort, which keeps the binary smaller.
 //!
-//! The standard library makes a copy of its whole sort for each place that sorts, and for each place that collects a
-//! map. These copies were a fifth of the code of the analyzer. All places that use this module share
-//! one. The few in which sorting shows in a profile use the standard library.
+//! **Frozen.** This module stays because it is public. New code uses the standard library: `sort`,
+//! `sort_by`, `sort_by_key` and `collect`.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, HashMap};

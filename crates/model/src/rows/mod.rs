@@ -15,6 +15,8 @@ mod duration;
 mod labels;
 mod layout;
 mod read;
+#[cfg(test)]
+mod releases;
 mod row;
 mod since;
 pub mod tables;

@@ -1,6 +1,6 @@
 //! Tolerant structs for the replies of NATS servers and services.
 //!
-//! They have the fields that the model reads, and skip all others. Every field may be missing,
+//! Each struct has some fields of a reply and skips all others. Every field may be missing,
 //! `null` or set, because servers from 2.9 to 2.15 and four client libraries differ in that.
 //! Strings are borrowed from the reply where possible.
 //!
@@ -8,6 +8,14 @@
 //! and the doc of the field says what that means. A value of an unexpected type reads as missing
 //! and affects no other field. Fields name the version that introduced them, measured on 2.10.25,
 //! 2.10.26, 2.11.11, 2.12.8, 2.14.6 and 2.15.1; `docs/endpoints.md` has a table.
+//!
+//! # Frozen structs
+//!
+//! Hindsight itself does not use [`AccountStatz`], [`AccountzDetail`], [`Expvarz`], [`Gatewayz`],
+//! [`Healthz`], [`IpQueuesz`], [`Jsz`], [`Raftz`], [`Subsz`], [`VarzJetStream`] or the structs inside
+//! them, except for [`JetStreamConfig`]. They stay because they are public, but they get no new
+//! fields. Checks read replies through the columns in `nats_hindsight_model::rows::tables`, so that
+//! is where a new field belongs.
 
 mod account_statz;
 mod accountz;

@@ -1,17 +1,14 @@
-//! Replies of real servers of every pinned version, read as checks read them.
+//! Replies of real servers of every pinned version, read into the wire structs.
 //!
 //! `fixtures/replies/<version>/asked.json` lists the requests; `cargo xtask record-replies` records
 //! them again. All versions got the same requests about the same streams and consumers. In `operator`
-//! are those of a server in operator mode.
+//! are those of a server in operator mode. The model tests what its columns read from the same replies.
 
 #![expect(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
-mod accounts;
-mod connections;
-mod jetstream;
-mod raft;
+mod frozen;
+mod servers;
 mod states;
-mod tolerance;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -23,15 +20,9 @@ use serde::Deserialize;
 pub(crate) const VERSIONS: [&str; 6] =
     ["2.10.25", "2.10.26", "2.11.11", "2.12.8", "2.14.6", "2.15.1"];
 
-/// This version and all later ones.
-pub(crate) fn since(version: &str) -> &'static [&'static str] {
-    let first = VERSIONS.iter().position(|known| *known == version).unwrap();
-    &VERSIONS[first..]
-}
-
 /// Whether a version is `first` or later.
 pub(crate) fn is_since(version: &str, first: &str) -> bool {
-    since(first).contains(&version)
+    VERSIONS.iter().skip_while(|known| **known != first).any(|known| *known == version)
 }
 
 fn folder(version: &str) -> PathBuf {

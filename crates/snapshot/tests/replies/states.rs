@@ -1,4 +1,4 @@
-//! Every field of every wire struct in three states: missing, `null`, set.
+//! Every field of every wire struct that is not frozen, in three states: missing, `null`, set.
 //!
 //! The fields are not listed here: a special deserializer records which fields each struct asks
 //! for. The structs are compared with the sources, so the list cannot miss one.
@@ -25,14 +25,23 @@ macro_rules! shapes {
     };
 }
 
-/// All structs. [`the_list_has_every_struct_of_the_sources`] compares them with the sources.
-fn shapes() -> Vec<Shape> {
-    [server_shapes(), account_shapes(), jetstream_shapes()].into_iter().flatten().collect()
-}
+/// The modules of the frozen structs.
+const FROZEN: [&str; 9] = [
+    "account_statz",
+    "accountz",
+    "expvarz",
+    "gatewayz",
+    "healthz",
+    "ipqueuesz",
+    "jsz",
+    "raftz",
+    "subsz",
+];
 
-/// Replies about servers, connections and services.
-fn server_shapes() -> Vec<Shape> {
+/// The structs in use. [`the_list_has_every_struct_of_the_sources`] compares them with the sources.
+fn shapes() -> Vec<Shape> {
     shapes![
+        Accountz<'static>,
         ApiError<'static>,
         BareReply<'static>,
         ClientEvent<'static>,
@@ -41,79 +50,19 @@ fn server_shapes() -> Vec<Shape> {
         Connz<'static>,
         Envelope<'static>,
         EventClient<'static>,
-        Expvarz,
-        Gateway<'static>,
-        GatewayAccount<'static>,
-        GatewayConnection<'static>,
-        Gatewayz<'static>,
-        HealthError<'static>,
-        Healthz<'static>,
-        IpQueue,
         JetStreamBlock<'static>,
         Leaf<'static>,
         Leafz<'static>,
-        MemStats,
         Peer<'static>,
         Routez<'static>,
         ServerIdentity<'static>,
         ServiceEndpoint<'static>,
         ServiceReply<'static>,
         Statsz<'static>,
-        Subsz<'static>,
-        Varz<'static>,
-    ]
-}
-
-/// Replies about accounts and users.
-fn account_shapes() -> Vec<Shape> {
-    shapes![
-        AccountClaims<'static>,
-        AccountDetail<'static>,
-        AccountGrants,
-        AccountLimits,
-        AccountStat<'static>,
-        AccountStatz<'static>,
-        Accountz<'static>,
-        AccountzDetail<'static>,
-        Export<'static>,
-        Import<'static>,
-        JwtIssue<'static>,
-        TierLimits,
-        Traffic,
         UserClaims,
-        UserRights,
         UserInfo<'static>,
-        Volume,
-    ]
-}
-
-/// Replies about JetStream and its Raft groups.
-fn jetstream_shapes() -> Vec<Shape> {
-    shapes![
-        AssetGroup<'static>,
-        Consumer<'static>,
-        ConsumerConfig<'static>,
-        JetStreamAccount<'static>,
-        JetStreamApi,
-        JetStreamConfig<'static>,
-        JetStreamStats,
-        Jsz<'static>,
-        MetaCluster<'static>,
-        MetaSnapshot<'static>,
-        PriorityGroup<'static>,
-        RaftGroup<'static>,
-        RaftLog,
-        RaftMembers<'static>,
-        RaftPeer<'static>,
-        Replica<'static>,
-        SequencePair<'static>,
-        SourceConfig<'static>,
-        SourceError<'static>,
-        SourceState<'static>,
-        Stream<'static>,
-        StreamConfig<'static>,
-        StreamState<'static>,
-        VarzJetStream<'static>,
+        UserRights,
+        Varz<'static>,
     ]
 }
 
@@ -217,7 +166,7 @@ fn every_field_may_be_missing_null_or_set() {
             }
         }
     }
-    assert!(fields > 300, "only {fields} fields were found");
+    assert!(fields > 80, "only {fields} fields were found");
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
@@ -234,8 +183,7 @@ fn structs_in_sources(folder: &Path) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
-        if path.is_dir() {
-            names.extend(structs_in_sources(&path));
+        if FROZEN.iter().any(|module| path.file_stem().unwrap() == *module) {
             continue;
         }
         let text = fs::read_to_string(&path).unwrap();

@@ -17,11 +17,6 @@ pub fn hindsight() -> Result<PathBuf> {
     binary("hindsight", own_profile())
 }
 
-/// `hindsight` as it is shipped.
-pub fn shipped_hindsight() -> Result<PathBuf> {
-    binary("hindsight", "dist")
-}
-
 /// The service in Rust that scenarios start.
 pub(crate) fn rust_service() -> Result<PathBuf> {
     binary("testkit-rust-service", own_profile())

@@ -54,7 +54,7 @@ mod wait;
 mod workspace;
 
 pub use browser::{chromium, playwright};
-pub use built::{cargo, hindsight, shipped_hindsight};
+pub use built::{cargo, hindsight};
 pub use busy::{BusyPlan, record_busy};
 pub use certificates::{Authority, Certificate};
 pub use checkout::Checkout;

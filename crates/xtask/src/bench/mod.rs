@@ -1,396 +1,200 @@
-//! `cargo xtask bench`: how fast recordings are judged, compared with baselines in the same run.
+//! `cargo xtask bench`: how long users wait, with all checks and the release build.
 //!
-//! A small recording is scaled up to a large system, the same way every time. The baselines of the
-//! checks are the floor (unpacking the same files without using them) and DuckDB, which gets the
-//! same questions and has to give the same answers. The baseline of archives is `unzip`. Machines
-//! are noisy, so only ratios are reported.
+//! The inputs are scaled up from recordings, the same way every time. Machines are noisy, so each
+//! part runs Hindsight and its baselines in turns and reports ratios. `docs/performance.md` has the
+//! method and the tables.
 
-mod answers;
 mod archives;
+mod chance;
 mod contest;
-mod fleet;
+mod day;
 mod floor;
-mod list;
-mod recorded;
+mod input;
+mod sql;
 mod table;
-mod write;
 
-use std::ffi::OsString;
-use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{env, fs};
 
-use clap::Args;
-use nats_hindsight_snapshot::Endpoint;
-use nats_hindsight_testkit::{python_with, shipped_hindsight};
+use clap::{Args, ValueEnum};
+use nats_hindsight_testkit::{cargo, nats_binary};
 
 use crate::Outcome;
-use contest::{Contender, Taken, Track};
-use fleet::{Fleet, Unchanged};
+use contest::{Contender, Taken};
 use floor::Floor;
-use recorded::Recorded;
-use table::Table;
-use write::Writer;
 
-/// The founding checks.
-const CHECKS: &str = "SERVER_002,SERVICE_001,SERVICE_002";
+type Any<T> = Result<T, Box<dyn std::error::Error>>;
 
-/// Endpoints of the recordings: those of a light recording that the founding checks read.
-const ENDPOINTS: [Endpoint; 4] =
-    [Endpoint::STATSZ, Endpoint::VARZ, Endpoint::SRV_PING, Endpoint::SRV_INFO];
-
-/// The same, and the streams.
-const WITH_STREAMS: [Endpoint; 5] =
-    [Endpoint::STATSZ, Endpoint::VARZ, Endpoint::SRV_PING, Endpoint::SRV_INFO, Endpoint::JSZ];
-
-/// Streams in each of the 167 clusters: about a thousand in all.
-const STREAMS: usize = 6;
-
-/// Streams in the only cluster of a system.
-const MANY_STREAMS: usize = 10_000;
-
-/// All checks.
-const ALL: &str = "";
-
-/// Endpoints that a check of servers needs.
-const SERVER_ENDPOINTS: [Endpoint; 2] = [Endpoint::STATSZ, Endpoint::VARZ];
-
-/// Threads, unless a measurement says otherwise.
-const THREADS: usize = 2;
-
-/// Factor for the number of runs when a difference is small.
-const MORE: usize = 5;
-
-const DUCKDB: &str = include_str!("requirements.txt");
-
-/// Measure how fast recordings are judged, as ratios against baselines in the same run
+/// Measure how long users wait, as ratios against baselines in the same run
 #[derive(Args)]
 #[command(after_help = "Examples:
   cargo xtask bench
-  cargo xtask bench --runs 11 --keep /tmp/bench
-  cargo xtask bench --epochs 12 --skip-long
-  cargo xtask bench --archives --runs 3")]
+  cargo xtask bench --parts day --epochs 120
+  cargo xtask bench --parts archive,day,tenfold,sql --runs 3 --keep ../bench
+  cargo xtask bench --archives --beside target/dist/hindsight")]
 pub(crate) struct Bench {
-    /// How often each command is run; the median counts
-    #[arg(long, default_value_t = 5)]
-    runs: usize,
-    /// Epochs of a recording
-    #[arg(long, default_value_t = 60)]
-    epochs: usize,
-    /// Leave out what is ten times as long
-    #[arg(long)]
-    skip_long: bool,
-    /// Measure archives of `nats audit gather` alone
-    #[arg(long, conflicts_with = "epochs")]
+    /// What to measure
+    #[arg(long, value_enum, value_delimiter = ',', default_value = "archive,day")]
+    parts: Vec<Part>,
+    /// The same as `--parts archive`
+    #[arg(long, conflicts_with_all = ["parts", "epochs"])]
     archives: bool,
-    /// Also measure `audit analyze` of this `nats`
-    #[arg(long, value_name = "NATS")]
-    against: Option<PathBuf>,
-    /// Write the recordings here and keep them
+    /// How often each command is run; the median counts. With 0, the inputs are only generated
+    #[arg(long, default_value_t = 5)]
+    runs: u32,
+    /// Epochs of the day, one minute apart
+    #[arg(long, default_value_t = 1440, value_parser = clap::value_parser!(u16).range(1..))]
+    epochs: u16,
+    /// Keep the inputs here, and reuse those that are complete
     #[arg(long, value_name = "DIR")]
     keep: Option<PathBuf>,
-    /// Do only a part of the work
+    /// Measure `audit analyze` of this `nats`, instead of the pinned one
+    #[arg(long, value_name = "NATS")]
+    against: Option<PathBuf>,
+    /// A built `hindsight` to use, instead of the release build
+    #[arg(long, value_name = "FILE")]
+    hindsight: Option<PathBuf>,
+    /// Also measure this `hindsight`, on the archive and on the day
+    #[arg(long, value_name = "FILE")]
+    beside: Option<PathBuf>,
+    /// A built `hindsight-query` to use, instead of building it first
+    #[arg(long, value_name = "FILE")]
+    query: Option<PathBuf>,
+    /// Run a baseline instead
     #[arg(long, value_enum, requires = "of", hide = true)]
     floor: Option<Floor>,
-    /// Do it to the recording in this folder
+    /// The recording that the baseline reads
     #[arg(long, value_name = "DIR", hide = true)]
     of: Option<PathBuf>,
+}
+
+/// One table of results.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Part {
+    /// Archive L, against `nats audit analyze` and `unzip -p`
+    Archive,
+    /// A day of recordings, against unpacking it and passing over its JSON
+    Day,
+    /// One run over ten times as many epochs, against the day
+    Tenfold,
+    /// Questions about the day in SQL, against DuckDB
+    Sql,
 }
 
 impl Bench {
     pub(crate) fn run(self) -> Outcome {
         if let (Some(floor), Some(folder)) = (self.floor, &self.of) {
-            let sum = floor.run(folder, THREADS).map_err(|error| error.to_string())?;
-            writeln!(io::stdout(), "{sum}")?;
+            writeln!(io::stdout(), "{}", floor.run(folder)?)?;
             return Ok(true);
         }
+        let xtask = env::current_exe()?;
         if cfg!(debug_assertions) {
-            // The build also affects the generator and the floor, which are measured.
-            return Err("this build is not optimised; run `cargo xtask bench`".into());
+            // The baselines and the generator are part of this program, so it has to be optimised.
+            let mut optimised = Command::new(build_release(&xtask)?.join("xtask"));
+            return Ok(optimised.args(env::args_os().skip(1)).status()?.success());
         }
+        let hindsight = match &self.hindsight {
+            Some(hindsight) => hindsight.clone(),
+            None => build_release(&xtask)?.join("hindsight"),
+        };
         let scratch = tempfile::tempdir()?;
-        let folder = self.keep.clone().unwrap_or_else(|| scratch.path().to_owned());
-        fs::create_dir_all(&folder)?;
-        let stage = Stage {
-            hindsight: shipped_hindsight()?,
-            python: python_with("venv-bench", DUCKDB)?,
-            recorded: Recorded::load(STREAMS)?,
-            against: self.against.clone(),
-            folder,
-            runs: self.runs,
-            epochs: self.epochs,
-        };
-        let long = !self.skip_long;
-        if self.archives { stage.only_archives(long) } else { stage.run(long) }
+        let inputs = self.keep.as_deref().unwrap_or(scratch.path());
+        fs::create_dir_all(inputs)?;
+        let stage = Stage { bench: &self, xtask, hindsight, inputs, outputs: scratch.path() };
+        let parts = if self.archives { &[Part::Archive] } else { &self.parts[..] };
+        for part in parts {
+            stage.run(*part)?;
+        }
+        Ok(true)
     }
 }
 
-/// Everything that the measurements need.
-struct Stage {
+/// Builds `hindsight` and this program in the release profile, and returns their folder. A single
+/// command builds both, so that they share their libraries.
+fn build_release(xtask: &Path) -> Any<PathBuf> {
+    let build = ["build", "--release", "--package", "nats-hindsight", "--package", "xtask"];
+    if !cargo().args(build).status()?.success() {
+        return Err("cargo could not make the release build, see above".into());
+    }
+    let target = xtask.ancestors().nth(2).ok_or("this program is not in a target folder")?;
+    Ok(target.join("release"))
+}
+
+/// The programs and folders of a run.
+struct Stage<'a> {
+    bench: &'a Bench,
+    xtask: PathBuf,
     hindsight: PathBuf,
-    python: PathBuf,
-    recorded: Recorded,
-    /// The stock tool, if it is at hand.
-    against: Option<PathBuf>,
-    folder: PathBuf,
-    runs: usize,
-    epochs: usize,
+    inputs: &'a Path,
+    outputs: &'a Path,
 }
 
-impl Stage {
-    fn run(&self, long: bool) -> Outcome {
-        let mut table = Table::default();
-        let mut equal = true;
-        for unchanged in [0, 50, 95] {
-            let fleet = self.fleet(Unchanged::all(unchanged));
-            let folder = self.record(&format!("u{unchanged}"), fleet, &ENDPOINTS)?;
-            let what = format!("{} epochs, {unchanged} % unchanged", self.epochs);
-            equal &= self.race(&folder, &what, unchanged == 50, &mut table)?;
-        }
-        // Servers tell the time in every reply, and services repeat theirs for months.
-        let as_in_life = self.fleet(Unchanged { servers: 0, services: 100 });
-        let folder = self.record("life", as_in_life, &ENDPOINTS)?;
-        equal &= self.race(&folder, "servers changed, services not", false, &mut table)?;
-        self.streams(as_in_life, &mut table)?;
-        let half = self.folder.join("u50");
-        self.threads(&half, &mut table)?;
-        self.unneeded(&half, &mut table)?;
-        if long {
-            let fleet = Fleet { epochs: self.epochs * 10, ..self.fleet(Unchanged::all(50)) };
-            let folder = self.record("long", fleet, &ENDPOINTS)?;
-            self.length(&half, &folder, &mut table)?;
-        }
-        self.archives(long, &mut table)?;
-        write!(io::stdout(), "{table}")?;
-        Ok(equal)
-    }
-
-    fn fleet(&self, unchanged: Unchanged) -> Fleet {
-        Fleet { epochs: self.epochs, servers: 501, instances: 2000, unchanged }
-    }
-
-    /// Writes a recording under this name.
-    fn record(
-        &self,
-        name: &str,
-        fleet: Fleet,
-        endpoints: &[Endpoint],
-    ) -> Result<PathBuf, Box<dyn std::error::Error>> {
-        let folder = self.folder.join(name);
-        Self::write(&folder, &Writer { fleet, recorded: &self.recorded, endpoints })?;
-        Ok(folder)
-    }
-
-    /// Writes a recording into a folder, and prints its composition.
-    fn write(folder: &Path, writer: &Writer<'_>) -> Result<(), Box<dyn std::error::Error>> {
-        let name = folder.file_name().unwrap_or_default().display();
-        let Fleet { epochs, servers, instances, unchanged } = writer.fleet;
-        let composition = writer.write(folder).map_err(|error| error.to_string())?;
-        let stored: u64 = fs::read_dir(folder)?
-            .filter_map(|entry| entry.ok()?.metadata().ok())
-            .map(|file| file.len())
-            .sum();
-        let mut output = io::stdout();
-        writeln!(
-            output,
-            "{name}: {epochs} epochs of {servers} servers and {instances} instances, {} and {} % of \
-             their replies unchanged, {:.1} MB stored",
-            unchanged.servers,
-            unchanged.services,
-            stored as f64 / 1e6
-        )?;
-        for (endpoint, (replies, bytes)) in composition {
-            let bytes = bytes as f64 / 1e6;
-            writeln!(output, "  {endpoint:9} {replies:8} replies {bytes:8.1} MB of JSON")?;
-        }
-        Ok(())
-    }
-
-    fn track(&self) -> Track {
-        Track { python: self.python.clone(), folder: self.folder.clone(), runs: self.runs }
-    }
-
-    /// Compares the checks with the floor and with DuckDB. Returns whether all answers are equal.
-    fn race(&self, folder: &Path, what: &str, is_bound: bool, table: &mut Table) -> Outcome {
-        let taken = self.track().run(&[
-            self.hindsight("ours", folder, CHECKS, THREADS),
-            floor(Floor::Unpack, folder)?,
-            floor(Floor::PassOver, folder)?,
-            floor(Floor::Parse, folder)?,
-            floor(Floor::Decode, folder)?,
-            self.duckdb("duckdb-1", folder, 1)?,
-            self.duckdb("duckdb-2", folder, 2)?,
-        ])?;
-        let [hindsight, floor, pass, parse, decode, one, two] = &taken[..] else {
-            return Err("a result is missing".into());
+impl Stage<'_> {
+    /// Generates the input of a part, measures it and prints its table.
+    fn run(&self, part: Part) -> Any<()> {
+        let Bench { runs, epochs, ref query, .. } = *self.bench;
+        let input = match part {
+            Part::Archive => archives::large(self.inputs)?,
+            Part::Day | Part::Sql => day::recording(self.inputs, epochs.into())?,
+            Part::Tenfold => day::recording(self.inputs, usize::from(epochs) * 10)?,
         };
-        let duckdb = if one.wall < two.wall { one } else { two };
-        table.times(what, "hindsight", hindsight);
-        table.times(what, "unpacking to nowhere", floor);
-        table.times(what, "passing over what changed", pass);
-        table.times(what, "parsing what changed", parse);
-        table.times(what, "decoding", decode);
-        table.times(what, "DuckDB", duckdb);
-        let bound = |ratio, wanted| is_bound.then_some((ratio, wanted));
-        let faster = duckdb.wall / hindsight.wall;
-        table.ratio(what, "faster than DuckDB", faster, bound(">=", 3.0));
-        table.ratio(what, "times unpacking", hindsight.wall / floor.wall, bound("<=", 8.0));
-        for (who, taken) in [("passing over", pass), ("parsing", parse), ("decoding", decode)] {
-            table.ratio(what, &format!("{who} faster than DuckDB"), duckdb.wall / taken.wall, None);
-            table.ratio(what, &format!("{who} times unpacking"), taken.wall / floor.wall, None);
+        if runs == 0 {
+            return Ok(writeln!(io::stdout(), "{}: {}", input.path.display(), input.description)?);
         }
-        let memory = hindsight.memory as f64 / duckdb.memory as f64;
-        table.ratio(what, "memory of DuckDB's", memory, bound("<=", 1.0));
-        same_answers(hindsight, duckdb)
+        let groups = match part {
+            Part::Archive => vec![self.archive(&input.path)?],
+            Part::Day => vec![self.day(&input.path)?],
+            Part::Tenfold => vec![self.tenfold(&input.path)?],
+            Part::Sql => {
+                let query = query.clone().map_or_else(sql::build_query, Ok)?;
+                sql::measure(&query, &input.path, runs, self.outputs)?
+            }
+        };
+        Ok(table::write(&mut io::stdout(), &input.description, &groups)?)
     }
 
-    /// All checks over a fleet with streams, and over a single epoch with very many.
-    fn streams(&self, fleet: Fleet, table: &mut Table) -> Result<(), Box<dyn std::error::Error>> {
-        let folder = self.record("streams", fleet, &WITH_STREAMS)?;
-        let what = format!("{} epochs with 1,000 streams", self.epochs);
-        self.all_checks(&folder, &what, &[], table)?;
-        let recorded = Recorded::load(MANY_STREAMS)?;
-        let fleet = Fleet { epochs: 1, servers: 3, instances: 20, ..fleet };
-        let folder = self.folder.join("many-streams");
-        Self::write(&folder, &Writer { fleet, recorded: &recorded, endpoints: &WITH_STREAMS })?;
-        let bounds = [("<=", 2.0), ("<=", 300.0)];
-        self.all_checks(&folder, "an epoch with 10,000 streams", &bounds, table)
+    fn archive(&self, archive: &Path) -> Any<Vec<Taken>> {
+        let nats = self.bench.against.clone().map_or_else(nats_binary, Ok)?;
+        let unzip = Contender::new("`unzip -p`", "sh", &["-c", r#"unzip -p "$0" > /dev/null"#]);
+        let mut taken = self.against(archive, [unzip.arg(archive)])?;
+        // It takes more than a minute, so once is enough.
+        let nats = Contender::new("`nats audit analyze`", nats, &["audit", "analyze", "--json"]);
+        taken.extend(contest::run(&[nats.arg(archive).with_findings()], 1, self.outputs)?);
+        Ok(taken)
     }
 
-    /// Compares all checks with the founding ones, and with passing over the JSON. The bounds are those
-    /// of the time of the latter, and of the memory in MB.
-    fn all_checks(
-        &self,
-        folder: &Path,
-        what: &str,
-        bounds: &[(&'static str, f64)],
-        table: &mut Table,
-    ) -> Result<(), Box<dyn std::error::Error>> {
-        let taken = self.track().run(&[
-            self.hindsight("all", folder, ALL, THREADS),
-            self.hindsight("founding", folder, CHECKS, THREADS),
-            floor(Floor::PassOver, folder)?,
-        ])?;
-        let [all, founding, pass] = &taken[..] else { return Err("a result is missing".into()) };
-        table.times(what, "hindsight, all checks", all);
-        table.times(what, "hindsight, founding checks", founding);
-        table.times(what, "passing over what changed", pass);
-        let ratio = all.wall / pass.wall;
-        table.ratio(what, "times passing over", ratio, bounds.first().copied());
-        table.ratio(what, "MB of memory", all.memory as f64 / 1e6, bounds.get(1).copied());
-        Ok(())
+    fn day(&self, day: &Path) -> Any<Vec<Taken>> {
+        let floors =
+            [("unpacking", "unpack"), ("unpacking and passing over the JSON", "pass-over")];
+        let floors = floors.map(|(name, floor)| {
+            Contender::new(name, &self.xtask, &["bench", "--floor", floor, "--of"]).arg(day)
+        });
+        self.against(day, floors)
     }
 
-    /// Compares two threads with one.
-    fn threads(&self, folder: &Path, table: &mut Table) -> Result<(), Box<dyn std::error::Error>> {
-        let taken = self.track().run(&[
-            self.hindsight("one", folder, CHECKS, 1),
-            self.hindsight("two", folder, CHECKS, 2),
-        ])?;
-        let ratio = taken[0].wall / taken[1].wall;
-        table.ratio("two threads", "faster than one", ratio, Some((">=", 1.6)));
-        Ok(())
+    fn tenfold(&self, tenfold: &Path) -> Any<Vec<Taken>> {
+        let epochs = usize::from(self.bench.epochs);
+        let day = day::recording(self.inputs, epochs)?;
+        let both = [(epochs, &*day.path), (epochs * 10, tenfold)].map(|(epochs, input)| {
+            analyze(&format!("`hindsight analyze`, {epochs} epochs"), &self.hindsight, input)
+        });
+        contest::run(&both, 1, self.outputs)
     }
 
-    /// Compares skipping the endpoints that no selected check needs with decoding them.
-    fn unneeded(&self, folder: &Path, table: &mut Table) -> Result<(), Box<dyn std::error::Error>> {
-        let fleet = self.fleet(Unchanged::all(50));
-        let without = self.record("servers", fleet, &SERVER_ENDPOINTS)?;
-        // This is a small difference of large numbers, so it needs more runs.
-        let track = Track { runs: self.runs * MORE, ..self.track() };
-        let taken = track.run(&[
-            self.hindsight("without", &without, "SERVER_002", 1),
-            self.hindsight("passed-over", folder, "SERVER_002", 1),
-            self.hindsight("decoded", folder, "SERVER_002,SERVICE_001", 1),
-        ])?;
-        let cost = |of: &Taken| of.least_cpu - taken[0].least_cpu;
-        let share = 100.0 * cost(&taken[1]) / cost(&taken[2]);
-        table.ratio(
-            "replies of services",
-            "% of decoding, if not needed",
-            share,
-            Some(("<=", 5.0)),
-        );
-        Ok(())
-    }
-
-    /// Measures ten times as many epochs.
-    fn length(
-        &self,
-        short: &Path,
-        long: &Path,
-        table: &mut Table,
-    ) -> Result<(), Box<dyn std::error::Error>> {
-        let taken = self.track().run(&[
-            self.hindsight("short", short, CHECKS, 2),
-            self.hindsight("long", long, CHECKS, 2),
-        ])?;
-        let what = format!("{} epochs", self.epochs * 10);
-        table.times(&what, "hindsight", &taken[1]);
-        let ratio = taken[1].memory as f64 / taken[0].memory as f64;
-        let tenth = format!("times the memory of {}", self.epochs);
-        table.ratio(&what, &tenth, ratio, Some(("<=", 1.2)));
-        let memory = taken[1].memory as f64 / 1e6;
-        table.ratio(&what, "MB of memory", memory, Some(("<=", 200.0)));
-        Ok(())
-    }
-
-    fn hindsight(
-        &self,
-        name: &'static str,
-        folder: &Path,
-        checks: &str,
-        threads: usize,
-    ) -> Contender {
-        let mut command: Vec<OsString> = vec![self.hindsight.clone().into(), "analyze".into()];
-        command.extend(["--format", "json", "--threads"].map(OsString::from));
-        command.push(threads.to_string().into());
-        if checks != ALL {
-            command.extend(["--check", checks].map(OsString::from));
+    /// Runs Hindsight and its baselines in turns.
+    fn against<const N: usize>(&self, input: &Path, baselines: [Contender; N]) -> Any<Vec<Taken>> {
+        let mut all = vec![analyze("`hindsight analyze`", &self.hindsight, input)];
+        if let Some(other) = &self.bench.beside {
+            all.push(analyze(&format!("`{} analyze`", other.display()), other, input));
         }
-        command.push(folder.into());
-        Contender { name, command, accepted: &[0, 1] }
-    }
-
-    fn duckdb(
-        &self,
-        name: &'static str,
-        folder: &Path,
-        threads: usize,
-    ) -> Result<Contender, io::Error> {
-        let script = self.folder.join("questions.py");
-        fs::write(&script, include_str!("questions.py"))?;
-        let mut command: Vec<OsString> = vec![self.python.clone().into(), script.into()];
-        command.extend([folder.into(), threads.to_string().into()]);
-        Ok(Contender { name, command, accepted: &[0] })
+        all.extend(baselines);
+        contest::run(&all, self.bench.runs, self.outputs)
     }
 }
 
-fn floor(floor: Floor, folder: &Path) -> Result<Contender, io::Error> {
-    let mut command: Vec<OsString> = vec![std::env::current_exe()?.into(), "bench".into()];
-    command.extend(["--floor", floor.name(), "--of"].map(OsString::from));
-    command.push(folder.into());
-    Ok(Contender { name: floor.name(), command, accepted: &[0] })
-}
-
-/// Whether both found the same. Prints what only one of them found.
-fn same_answers(hindsight: &Taken, duckdb: &Taken) -> Outcome {
-    let report = serde_json::from_slice(&fs::read(&hindsight.output)?)?;
-    let hindsight = answers::report_rows(&report);
-    let theirs = answers::line_rows(&fs::read_to_string(&duckdb.output)?);
-    let mut output = io::stdout();
-    for (whose, only) in
-        [("hindsight", hindsight.difference(&theirs)), ("DuckDB", theirs.difference(&hindsight))]
-    {
-        for (code, name, epoch) in only.take(5) {
-            writeln!(output, "  only {whose} finds {code} on {name} in epoch {epoch}")?;
-        }
-    }
-    writeln!(
-        output,
-        "  {} answers, {}",
-        hindsight.len(),
-        if hindsight == theirs { "equal" } else { "NOT equal" }
-    )?;
-    Ok(!hindsight.is_empty() && hindsight == theirs)
+/// All checks on all cores, from the start of the process to the end of the JSON report.
+fn analyze(name: &str, hindsight: &Path, input: &Path) -> Contender {
+    Contender::new(name, hindsight, &["analyze", "--format", "json"]).arg(input).with_findings()
 }

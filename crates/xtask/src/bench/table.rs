@@ -1,61 +1,46 @@
-//! The results, as a table in Markdown.
+//! The results, as the tables of `docs/performance.md`.
 
-use std::fmt;
+use std::io::{self, Write};
 
 use super::contest::Taken;
 
-/// Lines in the order in which they were measured.
-#[derive(Debug, Default)]
-pub(super) struct Table {
-    times: Vec<String>,
-    ratios: Vec<String>,
-}
-
-impl Table {
-    /// Adds the measurements of a command.
-    pub(super) fn times(&mut self, what: &str, who: &str, taken: &Taken) {
-        let Taken { wall, cpu, memory, .. } = taken;
-        let memory = *memory as f64 / 1e6;
-        self.times.push(format!("| {what} | {who} | {wall:.2} s | {cpu:.2} s | {memory:.0} MB |"));
+/// Writes a table. The ratios of each row are relative to the first row of its group.
+pub(super) fn write(out: &mut impl Write, caption: &str, groups: &[Vec<Taken>]) -> io::Result<()> {
+    writeln!(out, "{caption}.\n")?;
+    writeln!(out, "| run | time | processor time | peak memory | time ratio | memory ratio |")?;
+    writeln!(out, "|---|--:|--:|--:|--:|--:|")?;
+    for group in groups {
+        for Taken { name, wall, cpu, memory, .. } in group {
+            let megabytes = *memory as f64 / 1e6;
+            let ratios = (wall / group[0].wall, *memory as f64 / group[0].memory as f64);
+            writeln!(
+                out,
+                "| {name} | {wall:.2} s | {cpu:.2} s | {megabytes:.0} MB | {:.2} | {:.2} |",
+                ratios.0, ratios.1
+            )?;
+        }
     }
-
-    /// Adds a ratio, with its bound if there is one.
-    pub(super) fn ratio(
-        &mut self,
-        what: &str,
-        name: &str,
-        ratio: f64,
-        wanted: Option<(&'static str, f64)>,
-    ) {
-        let judged = wanted.map(|(sign, bound)| {
-            let met = if sign == ">=" { ratio >= bound } else { ratio <= bound };
-            format!("{sign} {bound} | {}", if met { "met" } else { "missed" })
-        });
-        let judged = judged.unwrap_or_else(|| "  |  ".to_owned());
-        self.ratios.push(format!("| {what} | {name} | {ratio:.2} | {judged} |"));
-    }
-}
-
-impl fmt::Display for Table {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "\n| recording | who | wall | processors | memory |\n|---|---|---|---|---|")?;
-        self.times.iter().try_for_each(|line| writeln!(f, "{line}"))?;
-        writeln!(f, "\n| recording | ratio | measured | wanted | |\n|---|---|---|---|---|")?;
-        self.ratios.iter().try_for_each(|line| writeln!(f, "{line}"))
-    }
+    writeln!(out)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::Table;
+    use super::{Taken, write};
 
     #[test]
-    fn a_bound_is_met_or_missed() {
-        let mut table = Table::default();
-        table.ratio("a", "faster", 4.5, Some((">=", 4.0)));
-        table.ratio("a", "memory", 4.5, Some(("<=", 4.0)));
-        let text = table.to_string();
-        assert!(text.contains("| a | faster | 4.50 | >= 4 | met |"), "{text}");
-        assert!(text.contains("| a | memory | 4.50 | <= 4 | missed |"), "{text}");
+    fn ratios_are_relative_to_the_first_row_of_a_group() {
+        let taken = |name: &str, wall, memory| Taken {
+            name: name.to_owned(),
+            wall,
+            cpu: 1.0,
+            memory,
+            output: "".into(),
+        };
+        let first = vec![taken("a", 2.0, 8_000_000), taken("b", 5.0, 2_000_000)];
+        let mut out = Vec::new();
+        write(&mut out, "Input", &[first, vec![taken("c", 7.0, 3_000_000)]]).unwrap();
+        let text = String::from_utf8(out).unwrap();
+        assert!(text.contains("| b | 5.00 s | 1.00 s | 2 MB | 2.50 | 0.25 |\n"), "{text}");
+        assert!(text.contains("| c | 7.00 s | 1.00 s | 3 MB | 1.00 | 1.00 |\n"), "{text}");
     }
 }

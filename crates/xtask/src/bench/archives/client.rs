@@ -3,7 +3,7 @@
 use nats_hindsight_testkit::Template;
 use serde_json::Value;
 
-use super::chance::Dice;
+use crate::bench::chance::Dice;
 
 /// A value that differs from connection to connection.
 #[derive(Clone, Copy, Debug)]

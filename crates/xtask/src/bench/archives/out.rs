@@ -9,7 +9,8 @@ use serde_json::{Map, Value, json};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-use super::recorded::{Any, MANIFEST};
+use super::recorded::MANIFEST;
+use crate::bench::Any;
 
 /// What an artifact contains, and of which server, account or stream.
 #[derive(Clone, Copy, Debug)]

@@ -7,8 +7,9 @@ use nats_hindsight_testkit::workspace_root;
 use serde_json::{Map, Value};
 use zip::ZipArchive;
 
-use super::super::list::List;
 use super::client::{Client, cid};
+use super::list::List;
+use crate::bench::Any;
 
 /// Three servers of cluster A, with services in account APP.
 const RECORDED: &str = "fixtures/bundles/healthy/epoch-000.zip";
@@ -18,8 +19,6 @@ pub(super) const MANIFEST: &str = "capture/misc/manifest.json";
 
 /// Its servers.
 pub(super) const SERVERS: [&str; 3] = ["a1", "a2", "a3"];
-
-pub(super) type Any<T> = Result<T, Box<dyn std::error::Error>>;
 
 /// An artifact of the recorded archive.
 pub(super) struct Artifact {

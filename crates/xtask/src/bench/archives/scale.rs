@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::super::list::List;
 use super::client::{Copied, cid};
+use super::list::List;
 use super::out::{Composition, Out, Tags};
-use super::recorded::{Any, Artifact, CONNECTIONS, Recorded, SERVERS, SUBSCRIPTIONS};
+use super::recorded::{Artifact, CONNECTIONS, Recorded, SERVERS, SUBSCRIPTIONS};
+use crate::bench::Any;
 
 /// How large an archive is.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Size {
-    pub(super) name: &'static str,
     /// Clusters of three servers.
     pub(super) clusters: usize,
     pub(super) accounts: usize,
@@ -25,8 +25,6 @@ pub(super) struct Size {
 pub(super) struct Scaled<'a> {
     pub(super) recorded: &'a Recorded,
     pub(super) size: Size,
-    /// Minutes after the recorded archive.
-    pub(super) minutes: usize,
 }
 
 /// One of its servers.
@@ -50,7 +48,7 @@ impl Scaled<'_> {
         self.streams(&mut out)?;
         let Recorded { log, metadata, .. } = self.recorded;
         out.special("audit_gather_log", "log", &self.log(log))?;
-        out.special("audit_gather_metadata", "json", &self.shift_times(metadata))?;
+        out.special("audit_gather_metadata", "json", metadata)?;
         out.finish()
     }
 
@@ -169,7 +167,7 @@ impl Scaled<'_> {
 
     /// Changes a reply of a recorded server into one of a server in another cluster.
     fn in_cluster(&self, text: &str, cluster: usize) -> String {
-        let mut text = self.shift_times(text).replace("\"A\"", &format!("\"C{cluster}\""));
+        let mut text = text.replace("\"A\"", &format!("\"C{cluster}\""));
         for (server, id) in SERVERS.iter().zip(&self.recorded.ids) {
             text = text.replace(id, &server_id(id, cluster));
             text =
@@ -195,10 +193,6 @@ impl Scaled<'_> {
             }
         }
         lines
-    }
-
-    fn shift_times(&self, text: &str) -> String {
-        text.replace("T09:44:", &format!("T09:{}:", 44 + self.minutes))
     }
 }
 
@@ -284,11 +278,10 @@ mod tests {
     fn an_archive_is_the_same_every_time_and_whole() {
         let folder = tempfile::tempdir().unwrap();
         let recorded = Recorded::load().unwrap();
-        let size = Size { name: "S", clusters: 2, accounts: 3, streams: 5, connections: 800 };
+        let size = Size { clusters: 2, accounts: 3, streams: 5, connections: 800 };
         let write = |name: &str| {
             let path = folder.path().join(name);
-            let composition =
-                Scaled { recorded: &recorded, size, minutes: 1 }.write(&path).unwrap();
+            let composition = Scaled { recorded: &recorded, size }.write(&path).unwrap();
             (composition, std::fs::read(path).unwrap())
         };
         let (composition, bytes) = write("a.zip");

@@ -8,7 +8,7 @@ pub(super) struct Dice(u64);
 const LETTERS: &[u8; 62] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
 impl Dice {
-    /// The dice of a connection of a server.
+    /// The dice of something on a server, such as a connection.
     pub(super) fn of(server: usize, number: usize) -> Self {
         Self(((server as u64) << 32) | number as u64)
     }
@@ -19,6 +19,11 @@ impl Dice {
         mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
         mixed ^ (mixed >> 31)
+    }
+
+    /// Other dice for each value of `salt`.
+    pub(super) fn with(mut self, salt: usize) -> Self {
+        Self(self.roll() ^ salt as u64)
     }
 
     /// An id with the alphabet and length of the service libraries.

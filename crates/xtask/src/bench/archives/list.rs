@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::value::RawValue;
 
-type Any<T> = Result<T, Box<dyn std::error::Error>>;
+use crate::bench::Any;
 
 /// A document with a list, in the original text of the server.
 #[derive(Clone, Debug)]

@@ -77,14 +77,14 @@ impl Alarms {
     }
 }
 
-/// The folders below this one that hold a recording.
+/// The recorded scenarios of `fixtures/`, and the folders with archives.
 fn recordings(root: &Path) -> io::Result<Vec<PathBuf>> {
-    let is_recording = |path: &PathBuf| path.join("provenance.json").is_file();
-    let mut all = Vec::new();
-    for root in [root.to_owned(), root.join("bundles")] {
-        let folders = fs::read_dir(root)?.filter_map(|entry| Some(entry.ok()?.path()));
-        all.extend(folders.filter(is_recording));
-    }
+    let listed = |folder: &Path| -> io::Result<Vec<PathBuf>> {
+        fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect()
+    };
+    let mut all = listed(root)?;
+    all.retain(|path| path.join("provenance.json").is_file());
+    all.extend(listed(&root.join("bundles"))?.into_iter().filter(|path| path.is_dir()));
     all.sort();
     Ok(all)
 }

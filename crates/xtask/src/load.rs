@@ -1,4 +1,4 @@
-//! `cargo xtask load`: what recording costs the servers, as the table of `docs/load.md`.
+//! `cargo xtask load`: what recording costs the servers, as a table of `docs/performance.md`.
 
 use std::io::{self, Write};
 

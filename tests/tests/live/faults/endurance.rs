@@ -1,6 +1,6 @@
 //! Many epochs of one run: memory and open files do not grow, and every epoch is accounted for.
 //!
-//! 30 epochs, or `HINDSIGHT_EPOCHS`; `docs/load.md` has the numbers of 200.
+//! 30 epochs, or `HINDSIGHT_EPOCHS`; `docs/performance.md` has the numbers of 200.
 
 use std::collections::BTreeSet;
 use std::fs;

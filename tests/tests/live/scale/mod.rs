@@ -1,6 +1,6 @@
 //! Many servers and instances: one epoch of a simulated fleet is complete and cheap.
 //!
-//! 500 servers, or `HINDSIGHT_SERVERS`; `docs/load.md` has the numbers of 2,000.
+//! 500 servers, or `HINDSIGHT_SERVERS`; `docs/performance.md` has the numbers of 2,000.
 
 #![expect(clippy::print_stdout, reason = "numbers for the documentation, with --nocapture")]
 

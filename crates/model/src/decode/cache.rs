@@ -104,12 +104,6 @@ impl<T: Clone, const MAX_BYTES: usize, const PREFIX: usize> ByteCache<T, MAX_BYT
         lock(&self.shards[key.shard]).slot(key).and_then(|slot| slot.find(key)).cloned()
     }
 
-    /// The value that was added last for an origin, in a cache that looks at no prefix.
-    pub(super) fn newest(&self, origin: impl Hash) -> Option<T> {
-        let key = self.key(origin, &[])?;
-        lock(&self.shards[key.shard]).slot(&key).map(|slot| slot.newer.value.clone())
-    }
-
     /// Looks for many values together: each lookup waits for memory, and so they wait side by side.
     pub(super) fn get_all(&self, keys: &[Option<Key>]) -> Vec<Option<T>> {
         let mut by_shard: [Vec<(usize, Key)>; SHARDS] = Default::default();

@@ -7,7 +7,6 @@ use nats_hindsight_snapshot::format::{Limits, Reply};
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
 
 use super::cache::{ByteCache, Key};
-use super::outline::Outlines;
 use super::parse::{ParsedReply, Parser, ServicePartCache};
 use crate::epoch::Epoch;
 use crate::expected::Header;
@@ -30,7 +29,6 @@ const MAX_SPARE_ROWS: usize = 1 << 17;
 pub struct DecodeCache {
     replies: ByteCache<ParsedReply, MAX_REPLY_BYTES, REPLY_PREFIX>,
     service_parts: ServicePartCache,
-    outlines: Outlines,
     /// Epochs that were judged. There are never more of them than are observed at the same time.
     spare: Mutex<Vec<Epoch>>,
     /// Whether a check reads the settings of servers.
@@ -54,7 +52,6 @@ impl Default for DecodeCache {
         Self {
             replies: ByteCache::default(),
             service_parts: ServicePartCache::default(),
-            outlines: Outlines::default(),
             spare: Mutex::default(),
             settings: false,
             layout: Layout::of_joins(),
@@ -167,7 +164,6 @@ impl<'a> ReplyDecoder<'a> {
         let parser = Parser {
             limits,
             service_parts: &cache.service_parts,
-            outlines: Some(&cache.outlines).filter(|_| cache.repeats),
             settings: cache.settings,
             layout: &cache.layout,
             rows_only: cache.rows_only,

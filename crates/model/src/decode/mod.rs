@@ -13,7 +13,6 @@ mod amend;
 mod cache;
 mod decoder;
 mod limits;
-mod outline;
 mod parse;
 mod store;
 

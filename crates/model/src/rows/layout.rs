@@ -169,11 +169,6 @@ impl Layout {
         self.wanted(endpoint).is_some()
     }
 
-    /// Whether anything is wanted of a field of the replies of an endpoint.
-    pub(crate) fn wants_field(&self, endpoint: &Endpoint, name: &[u8]) -> bool {
-        self.wanted(endpoint).is_some_and(|whole| whole.node.field(name).is_some())
-    }
-
     /// What is wanted of an endpoint; `None` if nothing is.
     pub(super) fn wanted(&self, endpoint: &Endpoint) -> Option<&Rows> {
         self.replies.iter().find(|(of, _)| of == endpoint).map(|(_, whole)| whole)

@@ -17,7 +17,6 @@ use nats_hindsight_snapshot::format::{Body, Limits, Reply};
 use nats_hindsight_snapshot::wire::SoundConnz;
 use nats_hindsight_snapshot::{Endpoint, json};
 
-use super::outline::Outlines;
 use crate::rows::tables::connection::open;
 use crate::rows::{self, Layout, Quota, Row, TableKind};
 
@@ -30,8 +29,6 @@ pub(super) use services::ServicePartCache;
 pub(super) struct Parser<'a> {
     pub(super) limits: &'a Limits,
     pub(super) service_parts: &'a ServicePartCache,
-    /// What servers sent before; `None` if they will not send it again.
-    pub(super) outlines: Option<&'a Outlines>,
     /// Whether a check reads the settings of servers.
     pub(super) settings: bool,
     /// The columns that checks on rows read.
@@ -66,9 +63,6 @@ impl Parser<'_> {
             Endpoint::CONNZ if line.without_subscriptions() => {
                 self.parse_ids(line, body).map(server)
             }
-            Endpoint::VARZ | Endpoint::STATSZ if port_url(line).is_none() => {
-                self.parse_repeated(line, body).map(server)
-            }
             Endpoint::CONNZ | Endpoint::CONNZ_CLOSED
                 if let Some(reply) = self.parse_connections(line, body) =>
             {
@@ -77,34 +71,6 @@ impl Parser<'_> {
             _ => self.parse_server(line, body).map(server),
         };
         parsed.unwrap_or_else(ParsedReply::unreadable)
-    }
-
-    /// Parses a reply of which each server sends many. Only what is read of it is parsed, if the last one had the
-    /// same form.
-    fn parse_repeated(&self, line: &Reply<'_>, body: &Body<'_>) -> Result<ServerReply, String> {
-        let is_sound = |reply: &Result<ServerReply, String>| {
-            reply.as_ref().is_ok_and(|reply| reply.unreadable.is_none())
-        };
-        let Some(outlines) = self.outlines else { return self.parse_server(line, body) };
-        let sender = (&line.endpoint, line.source.as_deref().unwrap_or_default());
-        if let Some(short) = outlines.shorten(sender, body.bytes()) {
-            let reply = self.parse_server(line, &Body::new(&short));
-            if is_sound(&reply) {
-                return reply;
-            }
-        }
-        let reply = self.parse_server(line, body);
-        if is_sound(&reply) {
-            outlines.learn(sender, body.bytes(), &|part, field| match part {
-                b"server" => servers::reads_field(&line.endpoint, part, field),
-                b"data" | b"statsz" => {
-                    self.layout.wants_field(&line.endpoint, field)
-                        || (!self.rows_only && servers::reads_field(&line.endpoint, part, field))
-                }
-                _ => true,
-            });
-        }
-        reply
     }
 
     /// Parses a page of connections, if it is sound. No column stands in the details of subscriptions.

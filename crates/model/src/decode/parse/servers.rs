@@ -1,6 +1,6 @@
 //! Replies of servers, in the envelope of `$SYS` or bare as a monitoring port sends them.
 
-use std::sync::{Arc, LazyLock, OnceLock};
+use std::sync::{Arc, OnceLock};
 
 use nats_hindsight_snapshot::format::{Body, Reply};
 use nats_hindsight_snapshot::wire::{
@@ -33,7 +33,7 @@ pub(super) fn parse(
 ) -> Option<Result<ServerReply, String>> {
     let bare = port_url(line).is_some();
     Some(match line.endpoint {
-        Endpoint::VARZ => parse_varz(body, bare, line.body.as_ref().filter(|_| with_settings)),
+        Endpoint::VARZ => parse_varz(body, bare, with_settings),
         Endpoint::STATSZ => read(body, bare, statsz),
         Endpoint::ROUTEZ => read(body, bare, routez),
         Endpoint::ACCOUNTZ => read(body, bare, accountz),
@@ -80,29 +80,12 @@ pub(super) fn parse_rows(
     Ok(ServerReply { server: Arc::new(server), content: Content::Nothing, rows, unreadable })
 }
 
-/// Whether a record needs a field that stands in this part of an envelope.
-pub(super) fn reads_field(endpoint: &Endpoint, part: &[u8], field: &[u8]) -> bool {
-    static SENDER: LazyLock<&[&str]> = LazyLock::new(wire::fields_of::<wire::ServerIdentity<'_>>);
-    static VARZ: LazyLock<&[&str]> = LazyLock::new(wire::fields_of::<Varz<'_>>);
-    static STATSZ: LazyLock<&[&str]> = LazyLock::new(wire::fields_of::<Statsz<'_>>);
-    let fields = match part {
-        b"server" => &SENDER,
-        _ if *endpoint == Endpoint::VARZ => &VARZ,
-        _ => &STATSZ,
-    };
-    fields.iter().any(|name| name.as_bytes() == field)
-}
-
 /// Settings have a record of their own, because they can be read even if another field of VARZ has
-/// an unexpected type. They need the whole reply, if they are wanted.
-fn parse_varz(
-    body: &Body<'_>,
-    bare: bool,
-    whole: Option<&Body<'_>>,
-) -> Result<ServerReply, String> {
+/// an unexpected type.
+fn parse_varz(body: &Body<'_>, bare: bool, with_settings: bool) -> Result<ServerReply, String> {
     let settings = |server: &ServerIdentity| {
-        whole.map(|whole| {
-            let (server, body) = (server.id.clone(), Arc::from(whole.bytes()));
+        with_settings.then(|| {
+            let (server, body) = (server.id.clone(), Arc::from(body.bytes()));
             Arc::new(SettingsRecord { server, bare, body, parsed: OnceLock::new() })
         })
     };

@@ -7,7 +7,7 @@ bytes, and the exit status. What the command prints goes to the file OUTPUT.
 """
 
 import json
-import resource
+import os
 import subprocess
 import sys
 import time
@@ -15,12 +15,12 @@ import time
 output, command = sys.argv[1], sys.argv[2:]
 with open(output, "wb") as sink:
     start = time.perf_counter()
-    status = subprocess.call(command, stdout=sink)
+    # RUSAGE_CHILDREN would include the children of a wrapper script that started this interpreter.
+    _, status, used = os.wait4(subprocess.Popen(command, stdout=sink).pid, 0)
     wall = time.perf_counter() - start
-used = resource.getrusage(resource.RUSAGE_CHILDREN)
 print(json.dumps({
     "wall": wall,
     "cpu": used.ru_utime + used.ru_stime,
     "memory": used.ru_maxrss * 1024,
-    "status": status,
+    "status": os.waitstatus_to_exitcode(status),
 }))

@@ -45,9 +45,13 @@ pub mod inventory;
 pub mod listing;
 pub mod pace;
 pub mod registry;
+mod renamed;
 pub mod schema;
 pub mod survey;
 
 pub use nats_hindsight_model::intake::{Source, open};
 pub use nats_hindsight_snapshot::format::Limits;
 pub use nats_hindsight_verdict::{check, plain, report, settings, verdict, words};
+
+#[doc(hidden)]
+pub use crate::renamed::root::*;

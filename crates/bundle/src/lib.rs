@@ -13,8 +13,12 @@ pub mod document;
 pub mod gather;
 
 pub mod problem;
+mod renamed;
 
 pub use container::{CompactEntries, Container, Entry, Reader};
 pub use gather::{Artifact, ArtifactKind, Gather};
 
 pub use problem::Problem;
+
+#[doc(hidden)]
+pub use crate::renamed::container::*;

@@ -21,6 +21,7 @@ mod leaf;
 mod peek;
 mod record;
 mod release;
+mod renamed;
 mod retention;
 mod run;
 mod schedule;
@@ -51,3 +52,6 @@ pub use selection::{Profile, Selection, SelectionError};
 pub use settings::{Settings, Timing};
 pub use summary::EpochSummary;
 pub use watch::Watch;
+
+#[doc(hidden)]
+pub use crate::renamed::root::*;

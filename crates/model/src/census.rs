@@ -18,6 +18,9 @@ use crate::intake::GATHERER;
 use crate::order::{IntoMap as _, Order as _};
 pub use servers::Servers;
 
+#[doc(hidden)]
+pub use crate::renamed::census::*;
+
 /// Endpoints that servers answer. For the identity of a server, an earlier one is preferred.
 pub const SERVER_ENDPOINTS: &[Endpoint] = &[
     Endpoint::VARZ,

@@ -10,7 +10,13 @@ use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::{CaptureLine, Status};
 use smol_str::SmolStr;
 
-use crate::epoch::{Event, EventRecord, Leave, Tables};
+use crate::epoch::{Event, EventRecord, Tables};
+
+// Public under this path before 0.1.0.
+#[doc(hidden)]
+pub use crate::epoch::Leave;
+#[doc(hidden)]
+pub use crate::renamed::events::*;
 
 /// Subjects on which servers publish that they leave.
 const FAREWELLS: [&str; 2] = ["$SYS.SERVER.*.SHUTDOWN", "$SYS.SERVER.*.LAMEDUCK"];

@@ -27,6 +27,7 @@ pub mod expected;
 pub mod intake;
 pub mod order;
 mod parts;
+mod renamed;
 pub mod roster;
 pub mod rows;
 pub mod services;
@@ -40,3 +41,6 @@ mod view;
 
 pub use by_id::ById;
 pub use view::{JoinCache, View};
+
+#[doc(hidden)]
+pub use crate::renamed::root::*;

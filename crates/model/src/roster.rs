@@ -15,13 +15,19 @@ use nats_hindsight_snapshot::{Endpoint, Endpoints};
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::by_id::ById;
-use crate::connection_lists::{ConnectionList, InstanceConnection, connection_lists};
+use crate::connection_lists::{ConnectionList, connection_lists};
 use crate::epoch::{ConnectionRecord, Owners, ServedEndpoint, Tables};
 use crate::expected::Expected;
 use crate::order::Order as _;
 pub use last::LastInstance;
 pub use requests::Request;
 pub use totals::Totals;
+
+// Public under this path before 0.1.0.
+#[doc(hidden)]
+pub use crate::connection_lists::InstanceConnection;
+#[doc(hidden)]
+pub use crate::renamed::roster::*;
 
 /// Account id and service name.
 pub type ServiceKey = (SmolStr, SmolStr);

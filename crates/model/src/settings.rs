@@ -17,6 +17,9 @@ use smol_str::{SmolStr, format_smolstr};
 
 use crate::version::generation;
 
+#[doc(hidden)]
+pub use crate::renamed::settings::*;
+
 /// Longest text that is kept, in bytes: no name of an account or a user is that long.
 const MAX_TEXT: usize = 256;
 /// Most feature flags that a plausible server has.

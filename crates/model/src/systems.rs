@@ -21,6 +21,9 @@ use crate::census::Census;
 use crate::order::Order as _;
 use candidate::Candidate;
 
+#[doc(hidden)]
+pub use crate::renamed::systems::*;
+
 /// The fields of an epoch that show which system it recorded.
 #[derive(Clone, Debug)]
 pub struct Identity {

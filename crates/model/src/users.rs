@@ -10,7 +10,13 @@ use smol_str::SmolStr;
 use crate::View;
 use crate::clusters::TrackedCensus;
 use crate::connection_lists::{ConnectionList, connection_lists};
-use crate::epoch::{ConnectionRecord, Expiry, Owners};
+use crate::epoch::{ConnectionRecord, Owners};
+
+// Public under this path before 0.1.0.
+#[doc(hidden)]
+pub use crate::epoch::Expiry;
+#[doc(hidden)]
+pub use crate::renamed::users::*;
 
 /// Account id and public key of a user.
 pub type UserKey = (SmolStr, SmolStr);

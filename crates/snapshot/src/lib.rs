@@ -11,6 +11,7 @@ pub mod format;
 pub mod json;
 mod keys;
 pub mod lines;
+mod renamed;
 pub mod wire;
 
 pub use digest::{Digest, hex};

@@ -9,8 +9,13 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
 
 use crate::report::Severity;
-use crate::settings::Threshold;
 use crate::verdict::Judging;
+
+// Public under this path before 0.1.0.
+#[doc(hidden)]
+pub use crate::renamed::check::*;
+#[doc(hidden)]
+pub use crate::settings::Threshold;
 
 /// A check, as it declares itself.
 pub struct Check {

@@ -59,6 +59,9 @@ use crate::registry::Rules;
 use crate::report::{Input, Problem, Report, SystemReport};
 use crate::settings::{Setting, Settings};
 
+#[doc(hidden)]
+pub use crate::renamed::engine::*;
+
 /// Why nothing could be judged.
 #[derive(Debug, thiserror::Error)]
 pub enum EngineError {

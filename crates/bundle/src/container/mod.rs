@@ -35,6 +35,9 @@ pub use reader::Reader;
 
 use listing::Listing;
 
+#[doc(hidden)]
+pub use crate::renamed::container::*;
+
 impl Container {
     /// Lists a container. `None` if the source is empty or of another kind.
     ///

@@ -19,6 +19,9 @@ pub use recognise::recognise;
 
 use crate::problem::Problem;
 
+#[doc(hidden)]
+pub use crate::renamed::document::*;
+
 /// A document without its envelope.
 #[derive(Clone, Debug)]
 pub struct Document<'a> {

@@ -30,6 +30,9 @@ use decoder::ReplyDecoder;
 use parse::ParsedReply;
 use store::Store;
 
+#[doc(hidden)]
+pub use crate::renamed::decode::*;
+
 /// Reads the wanted endpoints of an epoch into its tables, and returns a problem for each part that
 /// could not be used. With problems the epoch is not whole.
 pub fn load(

@@ -32,6 +32,9 @@ pub use tables::{Tables, ToldReply};
 use crate::expected::Header;
 use crate::rows::ReplyRows;
 
+#[doc(hidden)]
+pub use crate::renamed::epoch::*;
+
 /// A decoded epoch.
 #[derive(Clone, Debug)]
 pub struct Epoch {

@@ -48,6 +48,9 @@ pub use problem::Problem;
 pub use snapshot::FrameRef;
 pub use source::Source;
 
+#[doc(hidden)]
+pub use crate::renamed::intake::*;
+
 /// Everything that was found behind the sources.
 #[derive(Debug)]
 pub struct Intake {

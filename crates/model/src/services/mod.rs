@@ -21,6 +21,9 @@ pub use crate::roster::LastInstance;
 use crate::roster::{Roster, Service, ServiceKey};
 pub use memory::{Holder, LastGood};
 
+#[doc(hidden)]
+pub use crate::renamed::services::*;
+
 /// What one epoch says about services and the servers that hold their connections.
 #[derive(Clone, Debug)]
 pub struct ServiceFacts {

@@ -33,6 +33,9 @@ use crate::epoch::Tables;
 use crate::rows::tables::{self, stream};
 use crate::rows::{KeptRow, Row};
 
+#[doc(hidden)]
+pub use crate::renamed::streams::*;
+
 /// Everything one epoch says about streams.
 #[derive(Clone, Debug, Default)]
 pub struct Streams {

@@ -35,6 +35,12 @@ pub use scan::{FrameAt, Scan, ScanItem, scan};
 pub use source::ReadAt;
 pub use writer::{SnapshotWriter, WriteError, preamble_of};
 
+#[doc(hidden)]
+pub use crate::renamed::scan::*;
+
+#[doc(hidden)]
+pub use crate::renamed::reply::*;
+
 /// Name of the format, as it stands in the header of every epoch.
 pub const NAME: &str = "nats-hindsight-snapshot";
 

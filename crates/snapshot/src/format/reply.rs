@@ -14,6 +14,9 @@ use crate::Endpoint;
 use crate::json;
 use crate::lines::{FilterLine, PageLine, ReplyLine};
 
+#[doc(hidden)]
+pub use crate::renamed::reply::*;
+
 /// Round-trip time of a reply whose arrival was not measured, as in an archive of `nats audit
 /// gather`. Such a reply cannot be used to compare clocks.
 pub const UNTIMED: u64 = u64::MAX;

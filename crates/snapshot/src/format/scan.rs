@@ -11,6 +11,9 @@ use super::source::ReadAt;
 use super::walk::{self, Walk, walk};
 use crate::lines::FrameLine;
 
+#[doc(hidden)]
+pub use crate::renamed::scan::*;
+
 /// Position of a frame.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FrameAt {

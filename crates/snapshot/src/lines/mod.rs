@@ -25,6 +25,9 @@ pub use reply::{EventLine, FilterLine, PageLine, ReplyLine};
 
 use crate::Endpoint;
 
+#[doc(hidden)]
+pub use crate::renamed::lines::*;
+
 /// First line of every frame: the epoch that the frame belongs to. If the preamble says something
 /// else, this line is right.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -75,6 +75,9 @@ use std::borrow::Cow;
 
 use serde::{Deserialize, Deserializer};
 
+#[doc(hidden)]
+pub use crate::renamed::wire::*;
+
 /// Reads text that may be missing or `null`, and borrows it where it holds no escapes: an
 /// `Option<Cow>` alone would always be allocated.
 pub fn text<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Cow<'de, str>>, D::Error> {

@@ -17,3 +17,6 @@ pub use judging::Judging;
 pub use reason::Reason;
 #[doc(hidden)]
 pub use why::Why;
+
+#[doc(hidden)]
+pub use crate::renamed::verdict::*;

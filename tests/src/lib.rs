@@ -11,6 +11,7 @@ pub mod lattice;
 pub mod made_up;
 pub mod parity;
 pub mod recording;
+pub mod released;
 pub mod schema;
 pub mod targets;
 pub mod verdicts;

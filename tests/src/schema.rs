@@ -13,6 +13,14 @@ pub const REPORT: &str = "report.schema.json";
 pub const INSPECT: &str = "inspect.schema.json";
 /// Schema of `hindsight checks --format json`.
 pub const CHECKS: &str = "checks.schema.json";
+/// Schema of `hindsight timeline --format json`.
+pub const TIMELINE: &str = "timeline.schema.json";
+/// Schema of `hindsight diff --format json`.
+pub const DIFF: &str = "diff.schema.json";
+/// Schema of the last line of `hindsight gate`.
+pub const GATE: &str = "gate.schema.json";
+/// Schema of an event of `hindsight watch`.
+pub const WATCH: &str = "watch.schema.json";
 
 static COMPILED: LazyLock<(Schemas, BTreeMap<&str, SchemaIndex>)> = LazyLock::new(|| {
     let (mut schemas, mut compiler) = (Schemas::new(), Compiler::new());
@@ -25,7 +33,7 @@ static COMPILED: LazyLock<(Schemas, BTreeMap<&str, SchemaIndex>)> = LazyLock::ne
             Err(error) => panic!("{name} is not a schema: {error}"),
         }
     };
-    let indexes = [REPORT, INSPECT, CHECKS].map(&mut compile);
+    let indexes = [REPORT, INSPECT, CHECKS, TIMELINE, DIFF, GATE, WATCH].map(&mut compile);
     (schemas, indexes.into())
 });
 

@@ -1,4 +1,4 @@
-//! JSON Schemas of everything that the tool prints as JSON, made from the printed types.
+//! JSON Schemas of what `analyze`, `inspect` and `checks` print as JSON, made from the printed types.
 //!
 //! Later versions only add fields. So a schema requires every field of today, and allows unknown fields
 //! and unknown kinds of subjects.
@@ -20,7 +20,9 @@ pub fn all() -> Vec<(&'static str, Value)> {
     ]
 }
 
-fn of<T: JsonSchema>(about: &str) -> Value {
+/// The schema of a printed type. The command line uses it for the outputs that it defines.
+#[doc(hidden)]
+pub fn of<T: JsonSchema>(about: &str) -> Value {
     // For output, a field that may be null is required as well, because it is always written.
     let generator = SchemaSettings::draft2020_12().for_serialize().into_generator();
     let mut schema = generator.into_root_schema_for::<T>();

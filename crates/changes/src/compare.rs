@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_analyzer::report::Sentence;
 use nats_hindsight_export::table::{Role, Value};
+use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::things::{Facts, INSTANCES, LEADER, LOADED, PROCESS, Thing, Things};
 
 /// Something that changed.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 pub struct Change {
     /// What it is about.
     pub thing: Thing,
@@ -19,7 +20,7 @@ pub struct Change {
 }
 
 /// What changed of a thing.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 #[serde(tag = "change", rename_all = "snake_case")]
 pub enum What {
     /// It is new, and everybody who could have told of it before answered.

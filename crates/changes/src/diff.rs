@@ -8,6 +8,7 @@ use nats_hindsight_analyzer::report::Finding;
 use nats_hindsight_export::table::{Role, Value};
 use nats_hindsight_export::{EpochRead, ExportError, Options, read};
 use nats_hindsight_model::intake::Intake;
+use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::compare::{Change, compare};
@@ -37,13 +38,15 @@ pub struct Range {
 }
 
 /// What differs between two moments of a system.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct Diff {
     /// Label of the system.
     pub system: String,
     /// The earlier moment.
+    #[schemars(with = "String", extend("format" = "date-time"))]
     pub before: Timestamp,
     /// The later moment.
+    #[schemars(with = "String", extend("format" = "date-time"))]
     pub after: Timestamp,
     /// Whether everybody answered at the earlier moment. Otherwise nothing counts as new.
     pub complete_before: bool,
@@ -58,7 +61,7 @@ pub struct Diff {
 }
 
 /// What became of a finding.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct FindingChange {
     /// `new`, `gone`, `not_seen`, `worse` or `better`.
     pub how: &'static str,
@@ -67,7 +70,7 @@ pub struct FindingChange {
 }
 
 /// How fast a counter grew.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct Rate {
     /// Whose counter.
     pub thing: Thing,

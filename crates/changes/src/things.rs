@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_export::list::{self, Exported};
 use nats_hindsight_export::table::{Role, Row, Value};
+use schemars::JsonSchema;
 use serde::Serialize;
 use smol_str::SmolStr;
 
 /// Something that can appear, change and disappear.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
 pub struct Thing {
     /// `server`, `service`, `stream`, `consumer`, `account` or `meta group`.
     pub kind: &'static str,

@@ -7,15 +7,17 @@ use nats_hindsight_analyzer::engine::{self, Progress};
 use nats_hindsight_analyzer::report::{Finding, Sentence, SystemReport};
 use nats_hindsight_export::{EpochRead, ExportError, Options, read};
 use nats_hindsight_model::intake::Intake;
+use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::compare::{Change, What, compare};
 use crate::things::{Thing, Things, add, tables};
 
 /// Something that happened.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 pub struct Happened {
     /// The first epoch that shows it. It happened between that one and the one before.
+    #[schemars(with = "String", extend("format" = "date-time"))]
     pub time: Timestamp,
     /// Label of the system.
     pub system: String,
@@ -27,7 +29,7 @@ pub struct Happened {
 }
 
 /// What kind of thing happened.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 #[serde(tag = "what", rename_all = "snake_case")]
 pub enum Kind {
     /// A value changed, or something appeared or disappeared.

@@ -25,6 +25,7 @@ mod checkout;
 mod child;
 mod claims;
 mod client;
+pub mod command_line;
 mod config;
 mod error;
 mod fleet;

@@ -7,7 +7,8 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use nats_hindsight_analyzer::{registry, schema};
+use nats_hindsight::printed;
+use nats_hindsight_analyzer::registry;
 use nats_hindsight_model::rows::TableKind;
 use nats_hindsight_render::page;
 use nats_hindsight_testkit::workspace_root;
@@ -69,7 +70,7 @@ fn generated() -> Result<BTreeMap<PathBuf, String>, serde_json::Error> {
     }
     files.insert(tables.join("README.md"), table_page::index());
     files.insert("nats-audit.md".into(), parity::page::page());
-    for (name, schema) in schema::all() {
+    for (name, schema) in printed::schemas() {
         files.insert(name.into(), serde_json::to_string_pretty(&schema)? + "\n");
     }
     Ok(files)

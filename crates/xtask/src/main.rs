@@ -11,6 +11,7 @@ mod picture;
 mod record;
 mod record_outcomes;
 mod record_replies;
+mod release;
 mod sources;
 mod table_page;
 mod test;
@@ -45,6 +46,7 @@ enum Task {
     RecordOutcomes(record_outcomes::RecordOutcomes),
     NewCheck(new_check::NewCheck),
     Docs(docs::Docs),
+    Release(release::Release),
     Load(load::Load),
     Picture(picture::Picture),
     Mutants(mutants::Mutants),
@@ -61,6 +63,7 @@ fn main() -> ExitCode {
         Task::RecordOutcomes(task) => task.run(),
         Task::NewCheck(task) => task.run(),
         Task::Docs(task) => task.run(),
+        Task::Release(task) => task.run(),
         Task::Load(task) => task.run(),
         Task::Picture(task) => task.run(),
         Task::Mutants(task) => task.run(),

@@ -9,6 +9,7 @@ mod deploying;
 mod formats;
 mod out;
 mod questions;
+mod released;
 mod store;
 
 use std::os::unix::fs::symlink;

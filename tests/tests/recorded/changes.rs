@@ -6,6 +6,7 @@ use std::process::Command;
 
 use nats_hindsight_testkit::hindsight;
 use nats_hindsight_tests::recording::fixtures;
+use nats_hindsight_tests::schema;
 use serde_json::Value;
 
 /// Runs `hindsight` on a recording, and returns its exit code and output.
@@ -21,7 +22,34 @@ fn json(command: &str, scenario: &str, arguments: &[&str]) -> Value {
     let (_, text) = run(command, scenario, &[&["--format", "json"], arguments].concat());
     // Messages come after it.
     let mut values = serde_json::Deserializer::from_str(&text).into_iter();
-    values.next().and_then(Result::ok).unwrap_or_else(|| panic!("{text}"))
+    let value = values.next().and_then(Result::ok).unwrap_or_else(|| panic!("{text}"));
+    let published = match command {
+        "timeline" => schema::TIMELINE,
+        "diff" => schema::DIFF,
+        _ => schema::REPORT,
+    };
+    assert_eq!(schema::errors(published, &value), [""; 0], "{command} {scenario}");
+    value
+}
+
+#[test]
+fn the_schemas_of_timeline_and_diff_require_every_field_and_allow_new_ones() {
+    let timeline = json("timeline", "stream-faults", &[]);
+    let diff = json("diff", "healthy", &["tie"]);
+    for (name, all) in [(schema::TIMELINE, timeline), (schema::DIFF, diff)] {
+        assert_ne!(all, Value::Array(Vec::new()), "{name}");
+        for entry in all.as_array().unwrap().iter().map(|entry| entry.as_object().unwrap()) {
+            let errors = |entry| schema::errors(name, &Value::from(vec![Value::Object(entry)]));
+            for field in entry.keys() {
+                let mut without = entry.clone();
+                without.remove(field);
+                assert!(!errors(without).is_empty(), "{name} accepts {entry:?} without {field}");
+            }
+            let mut later = entry.clone();
+            later.insert("of_tomorrow".to_owned(), 1.into());
+            assert_eq!(errors(later), [""; 0]);
+        }
+    }
 }
 
 #[test]

@@ -33,6 +33,7 @@ mod overview;
 mod parity;
 mod properties;
 mod registry;
+mod released;
 mod rules;
 mod schema;
 mod second_reader;

@@ -1,12 +1,14 @@
 //! The schemas in `docs/`: they are current, and refuse or accept the right changes.
 //!
 //! Other tests check every report against its schema: those of the recordings (`accepted`,
-//! `determinism`), the cases, and the command line (`cli_commands`).
+//! `determinism`), the cases, and the command line (`cli_commands`). `changes` does so for `timeline`
+//! and `diff`, and the live tests in `watching` for `gate` and `watch`.
 
 use std::ops::ControlFlow;
 
+use nats_hindsight::printed;
 use nats_hindsight_analyzer::engine::{Options, analyze};
-use nats_hindsight_analyzer::{listing, registry, schema};
+use nats_hindsight_analyzer::{listing, registry};
 use nats_hindsight_model::intake::{Source, open};
 use nats_hindsight_render as render;
 use nats_hindsight_snapshot::format::Limits;
@@ -35,7 +37,7 @@ fn remove(value: &mut Value, key: &str) {
 
 #[test]
 fn the_published_schemas_match_the_types() {
-    for (name, made) in schema::all() {
+    for (name, made) in printed::schemas() {
         assert_eq!(published(name), made, "docs/{name} is not current: run cargo xtask docs");
     }
 }
@@ -115,7 +117,7 @@ fn later_additions_are_accepted() {
 /// Readers of the schema alone must understand every field.
 #[test]
 fn every_field_is_described() {
-    for (name, schema) in schema::all() {
+    for (name, schema) in printed::schemas() {
         let mut bare = Vec::new();
         undescribed(&schema, name, &mut bare);
         assert!(bare.is_empty(), "without a description: {bare:#?}");
@@ -129,7 +131,8 @@ fn undescribed(schema: &Value, place: &str, bare: &mut Vec<String>) {
         return;
     }
     for (key, field) in schema["properties"].as_object().into_iter().flatten() {
-        let tag = key == "kind" && field.get("type") == Some(&json!("string"));
+        let tag = ["kind", "what", "change"].contains(&key.as_str())
+            && field.get("type") == Some(&json!("string"));
         if field.get("description").is_none() && !tag {
             bare.push(format!("{place}.{key}"));
         }

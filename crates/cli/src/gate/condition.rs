@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
+use nats_hindsight::printed::{Outcome, State};
 use nats_hindsight_analyzer::inventory;
 use nats_hindsight_analyzer::report::{Finding, Severity};
 use nats_hindsight_export::table::{Row, Value};
 use nats_hindsight_export::{Options, list, read};
 use nats_hindsight_model::intake::Intake;
-use serde::Serialize;
 
 use crate::error::CliError;
 
@@ -22,42 +22,6 @@ pub(super) enum Condition {
     Inventory,
     /// No finding of this severity is new.
     NoNew(Severity),
-}
-
-/// Whether a condition holds. Who cannot tell has no good news.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "lowercase")]
-pub(super) enum State {
-    Holds,
-    Fails,
-    Unknown,
-}
-
-impl State {
-    pub(super) const fn word(self) -> &'static str {
-        match self {
-            Self::Holds => "holds",
-            Self::Fails => "not yet",
-            Self::Unknown => "cannot tell",
-        }
-    }
-
-    /// That of all conditions together.
-    pub(super) fn of(all: &[Outcome]) -> Self {
-        let any = |state| all.iter().any(|outcome| outcome.state == state);
-        match (any(Self::Fails), any(Self::Unknown)) {
-            (true, _) => Self::Fails,
-            (false, true) => Self::Unknown,
-            (false, false) => Self::Holds,
-        }
-    }
-}
-
-/// What an epoch says of a condition.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(super) struct Outcome {
-    pub(super) state: State,
-    pub(super) why: String,
 }
 
 /// Numbers of instances or servers by version.

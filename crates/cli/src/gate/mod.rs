@@ -7,14 +7,14 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use nats_hindsight::printed::{Answer, Outcome, State};
 use nats_hindsight_analyzer::engine::Follower;
 use nats_hindsight_analyzer::inventory::Inventory;
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::json;
 use nats_hindsight_settings::Loader;
-use serde::Serialize;
 
-use self::condition::{Condition, Outcome, Seen, State};
+use self::condition::{Condition, Seen};
 use crate::collect::{self, CollectArgs, duration};
 use crate::error::{CliError, print_message};
 use crate::output::print_plain;
@@ -67,15 +67,6 @@ pub(crate) struct GateArgs {
     config: Option<PathBuf>,
     #[command(flatten)]
     collect: CollectArgs,
-}
-
-/// The last line.
-#[derive(Serialize)]
-struct Answer<'a> {
-    /// `passed`, `failed` or `unknown`.
-    gate: &'static str,
-    conditions: &'a [Outcome],
-    epochs: usize,
 }
 
 pub(crate) fn run(mut args: GateArgs, mut loader: Loader) -> Result<ExitCode, CliError> {

@@ -13,13 +13,13 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use nats_hindsight::printed::Told;
 use nats_hindsight_analyzer::engine::{Follower, News};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{BlindSpot, Finding, Severity};
 use nats_hindsight_collector::{Output, Settings};
 use nats_hindsight_render::{json, prometheus};
 use nats_hindsight_settings::Loader;
-use serde::Serialize;
 
 use self::metrics::Metrics;
 use self::webhook::Webhook;
@@ -79,18 +79,6 @@ pub(crate) enum Least {
     Info,
     Warning,
     Critical,
-}
-
-/// Something that began, changed or ended.
-#[derive(Serialize)]
-struct Told<'a> {
-    /// `opened`, `changed` or `closed`.
-    event: &'static str,
-    system: &'a str,
-    time: &'a str,
-    /// The event in one line, for a chat.
-    text: String,
-    finding: &'a Finding,
 }
 
 pub(crate) fn run(mut args: WatchArgs, mut loader: Loader) -> Result<ExitCode, CliError> {

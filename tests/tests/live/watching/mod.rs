@@ -12,6 +12,7 @@ use std::process::{Command, Output, Stdio};
 use nats_hindsight_testkit::{
     PATIENCE, Process, System, V2_15, fetch, free_port, hindsight, wait_until,
 };
+use nats_hindsight_tests::{released, schema};
 use rustix::process::Signal;
 use serde_json::Value;
 
@@ -46,7 +47,9 @@ fn epochs(folder: &Path) -> usize {
 
 fn events(told: &Path) -> Vec<Value> {
     let text = fs::read_to_string(told).unwrap_or_default();
-    text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect()
+    // The last line may still be incomplete.
+    let lines = text.split_inclusive('\n').filter(|line| line.ends_with('\n'));
+    lines.map(|line| schema::parse(schema::WATCH, line)).collect()
 }
 
 /// Waits until a finding of this check has begun or ended.
@@ -69,6 +72,17 @@ fn moment(finding: &Value, time: &str) -> (String, String) {
     (text(&finding["id"]), text(&finding[time]["time"]))
 }
 
+fn assert_released_metrics(shown: &str) -> Any<()> {
+    for list in released::stored("hindsight.txt").map_err(|error| error.to_string())? {
+        for name in
+            fs::read_to_string(list)?.lines().filter_map(|item| item.strip_prefix("metric "))
+        {
+            assert!(shown.contains(&format!("# TYPE {name} ")), "{name} is gone:\n{shown}");
+        }
+    }
+    Ok(())
+}
+
 #[test]
 fn what_watch_tells_is_what_analyze_says() -> Any<()> {
     let mut system = start()?;
@@ -87,7 +101,9 @@ fn what_watch_tells_is_what_analyze_says() -> Any<()> {
     wait_for(&told, "opened", "HINT_001")?;
     let port = metrics.rsplit(':').next().and_then(|port| port.parse().ok()).unwrap_or(0);
     let (_, shown) = fetch(port, "/metrics")?;
-    assert!(String::from_utf8_lossy(&shown).contains("check=\"HINT_001\""));
+    let shown = String::from_utf8_lossy(&shown);
+    assert!(shown.contains("check=\"HINT_001\""));
+    assert_released_metrics(&shown)?;
     // The next run goes on from the recordings, and tells nothing twice.
     running.signal(Signal::TERM)?;
     running.wait_exit(PATIENCE)?;
@@ -118,7 +134,7 @@ fn gate(url: &str, arguments: &[&str]) -> Any<Command> {
 }
 
 fn last_line(output: &Output) -> Any<Value> {
-    Ok(serde_json::from_slice(&output.stdout)?)
+    Ok(schema::parse(schema::GATE, str::from_utf8(&output.stdout)?))
 }
 
 #[test]

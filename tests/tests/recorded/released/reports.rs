@@ -1,0 +1,43 @@
+//! Reports of every released version still work as baselines.
+
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+
+use nats_hindsight_tests::recording::fixtures;
+use nats_hindsight_tests::released::text;
+use serde_json::Value;
+
+use super::{all, analyze, files_in};
+
+fn identity(entry: &Value) -> String {
+    format!("{} {}", entry["code"], entry["subject"])
+}
+
+fn open_findings(report: &Value) -> BTreeSet<String> {
+    all(report, "findings").filter(|finding| finding["closed"].is_null()).map(identity).collect()
+}
+
+/// Each report is named after the recording in `fixtures/` that it is about.
+#[test]
+fn every_open_finding_of_a_stored_report_is_matched() {
+    let folder = tempfile::tempdir().unwrap();
+    let baseline = folder.path().join("baseline.json");
+    let mut versions = BTreeSet::new();
+    for path in files_in("reports") {
+        let bytes = zstd::decode_all(File::open(&path).unwrap()).unwrap();
+        let stored: Value = serde_json::from_slice(&bytes).unwrap();
+        fs::write(&baseline, bytes).unwrap();
+        let name = path.file_name().unwrap().to_str().unwrap().trim_end_matches(".json.zst");
+        let report = analyze(&[&fixtures().join(name), &"--baseline", &baseline]);
+
+        let known = open_findings(&stored);
+        assert!(!known.is_empty(), "{} has nothing to match", path.display());
+        let matched =
+            all(&report, "exceptions").filter(|exception| exception["kind"] == "baseline");
+        assert_eq!(matched.map(identity).collect::<BTreeSet<_>>(), known, "{}", path.display());
+        let reported_again = &open_findings(&report) & &known;
+        assert!(reported_again.is_empty(), "{}: {reported_again:?}", path.display());
+        versions.insert(text(&stored["version"]).to_owned());
+    }
+    assert!(versions.contains("1.0") && versions.contains("1.1"), "{versions:?}");
+}

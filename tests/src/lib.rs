@@ -17,3 +17,8 @@ pub mod targets;
 pub mod verdicts;
 
 pub use nats_hindsight_cases::workers;
+
+/// The examples in the manual run as documentation tests.
+#[cfg(doctest)]
+#[doc = include_str!("../../docs/library.md")]
+struct LibraryPage;

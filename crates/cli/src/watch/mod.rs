@@ -35,7 +35,12 @@ Examples:
   hindsight watch --context system --out recordings --metrics 127.0.0.1:9797
   hindsight watch --context system --out recordings --webhook https://chat.example.org/hook
 
-`hindsight analyze recordings` tells the same later, with causes and evidence.";
+`hindsight analyze recordings` tells the same later, with causes and evidence.
+
+Exit codes:
+  0  it was stopped, or reached --count
+  1  it could not connect, or nothing could be written
+  2  invalid options";
 
 /// Time between two epochs, unless `--every` says another one.
 const EVERY: Duration = Duration::from_mins(1);

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use nats_hindsight_model::decode::{DecodeCache, load};
 use nats_hindsight_model::intake::{self, Source};
+use nats_hindsight_model::rows::Column;
 use nats_hindsight_model::rows::Layout;
 use nats_hindsight_model::rows::tables::account::detail;
 use nats_hindsight_model::rows::tables::connection::open;
@@ -26,7 +27,7 @@ fn clients<T: Entity>(
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../fixtures").join(fixture);
     let go_on = |_, _| ControlFlow::Continue(());
     let intake = intake::open(&[Source::Path(path)], &Limits::default(), &go_on).unwrap();
-    let columns = [open::KIND, open::NAME, open::ACCOUNT].map(|column| column.declared());
+    let columns = [open::KIND, open::NAME, open::ACCOUNT].map(Column::declared);
     let layout = Layout::new(columns.into_iter().chain([detail::NAME.declared()]));
     let (epoch, _) =
         load(&intake.epochs[0], &|_| true, &DecodeCache::default().with_layout(layout));

@@ -8,7 +8,6 @@ use nats_hindsight_analyzer::aliases::{self, Alias};
 use serde::Deserialize;
 
 use super::altered::Altered;
-use crate::recording::fixtures;
 
 /// The result of one of its checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize)]
@@ -87,12 +86,17 @@ pub fn beside(archive: &Path) -> PathBuf {
 
 /// The file with the outcome of an altered archive.
 pub fn of_altered(altered: &Altered) -> PathBuf {
-    fixtures().join("altered").join(format!("{}.audit.json", altered.name))
+    altered_folder().join(format!("{}.audit.json", altered.name))
 }
 
 /// The file with the release that judged all of them.
 pub fn version_file() -> PathBuf {
-    fixtures().join("altered/version.txt")
+    altered_folder().join("version.txt")
+}
+
+/// Not in `fixtures/`, where `hindsight test --compare` takes every folder for a recording.
+fn altered_folder() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("altered")
 }
 
 /// The release that judged all of them.

@@ -52,6 +52,11 @@ impl Epoch<'_> {
                 return;
             }
             self.confirm_absences(account).await;
+            // A reply that closes a leaf connection can overtake the reply to PING. Its instance is
+            // then known only now that it was asked by name.
+            if statuses.contains(&Status::Timeout) {
+                self.check_service_replies(account, since_us).await;
+            }
         }))
         .await;
     }

@@ -127,6 +127,24 @@ fn what_watch_tells_is_what_analyze_says() -> Any<()> {
     Ok(())
 }
 
+#[test]
+fn watching_only_an_account_is_never_complete() -> Any<()> {
+    let system = System::builder().cluster("A", &["a1"], V2_15).start()?;
+    let (folder, port) = (tempfile::tempdir()?, free_port()?);
+    let mut command = Command::new(hindsight()?);
+    command.args(["watch", "--account-server", &system.url("a1", "APP")?, "--system", "prod"]);
+    command.args(["--every", "1s", "--metrics", &format!("127.0.0.1:{port}"), "--out"]);
+    command.arg(folder.path()).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+    let _running = Process::spawn("watch", &mut command)?;
+    let shown = wait_until("an epoch is judged", PATIENCE, || {
+        let (_, shown) = fetch(port, "/metrics").map_err(|error| error.to_string())?;
+        let shown = String::from_utf8_lossy(&shown).into_owned();
+        if shown.contains("hindsight_complete{") { Ok(shown) } else { Err(shown) }
+    })?;
+    assert!(shown.contains("hindsight_complete{system=\"prod\"} 0"), "{shown}");
+    Ok(())
+}
+
 fn gate(url: &str, arguments: &[&str]) -> Any<Command> {
     let mut command = Command::new(hindsight()?);
     command.args(["gate", "--server", url]).args(SHORT).args(arguments).stdin(Stdio::null());

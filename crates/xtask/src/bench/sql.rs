@@ -99,6 +99,8 @@ pub(super) fn measure(
 
 /// Compares two sorted answers in CSV. Two empty answers prove nothing, so they are an error, too.
 fn compare(ours: &str, theirs: &str) -> Result<(), String> {
+    // Only hindsight-query quotes text, and no value of the day contains a quote or a comma.
+    let ours = &*ours.replace('"', "");
     if let Some((ours, theirs)) = ours.lines().zip(theirs.lines()).find(|(one, other)| one != other)
     {
         return Err(format!("hindsight-query answers `{ours}` where DuckDB answers `{theirs}`"));
@@ -116,7 +118,7 @@ mod tests {
 
     #[test]
     fn answers_must_be_equal_and_have_rows() {
-        assert_eq!(compare("n\r\n1\r\n", "n\n1\n"), Ok(()));
+        assert_eq!(compare("n,s\r\n1,\"a\"\r\n", "n,s\n1,a\n"), Ok(()));
         assert!(compare("n\n1\n", "n\n2\n").unwrap_err().contains("`1` where DuckDB answers `2`"));
         assert!(compare("n\n1\n", "n\n1\n2\n").unwrap_err().contains("1 rows, and DuckDB 2"));
         assert!(compare("n\n", "n\n").unwrap_err().contains("empty"));

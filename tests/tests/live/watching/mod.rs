@@ -137,7 +137,7 @@ fn watching_only_an_account_is_never_complete() -> Any<()> {
     command.arg(folder.path()).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
     let _running = Process::spawn("watch", &mut command)?;
     let shown = wait_until("an epoch is judged", PATIENCE, || {
-        let (_, shown) = fetch(port, "/metrics").map_err(|error| error.to_string())?;
+        let (_, shown) = fetch(port, "/metrics")?;
         let shown = String::from_utf8_lossy(&shown).into_owned();
         if shown.contains("hindsight_complete{") { Ok(shown) } else { Err(shown) }
     })?;

@@ -85,7 +85,14 @@ impl Epoch<'_> {
             };
             futures::join!(asking, self.list_own_connections(&services_asked, &connections_listed));
             wait(connections_listed.clone()).await;
+            let alive = self.instances_alive();
             self.ask_by_id().await;
+            // An instance that lost all its replies with a leaf connection is known only now.
+            if self.instances_alive() > alive {
+                for account in &self.accounts {
+                    self.check_service_replies(account).await;
+                }
+            }
         };
         let servers = async {
             self.ask_servers(services_asked.clone(), &listed).await;
@@ -93,6 +100,10 @@ impl Epoch<'_> {
         };
         let http = self.ask_over_http(services_asked.clone());
         futures::join!(services, servers, http);
+    }
+
+    fn instances_alive(&self) -> usize {
+        self.observed.borrow().services.values().map(|service| service.alive().len()).sum()
     }
 
     /// Limits for a broadcast.

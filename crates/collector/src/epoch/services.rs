@@ -1,7 +1,6 @@
 //! Asks the services of all accounts that have a connection.
 
 use std::collections::BTreeSet;
-use std::time::Instant;
 
 use bytes::Bytes;
 use futures::future::join_all;
@@ -43,20 +42,14 @@ impl Epoch<'_> {
         join_all(self.accounts.iter().map(|account| async {
             let verbs = VERBS.into_iter().filter(|verb| self.selection.has(verb.endpoint));
             let asked = verbs.map(|verb| self.ask_all_services(account, verb));
-            let since_us = self.clock.us(Instant::now());
             let statuses = join_all(asked).await;
-            self.check_service_replies(account, since_us).await;
             // A user without permission for the broadcast may still be allowed to ask services by
             // name.
             if statuses.iter().all(|status| *status == Status::Skipped) {
                 return;
             }
             self.confirm_absences(account).await;
-            // A reply that closes a leaf connection can overtake the reply to PING. Its instance is
-            // then known only now that it was asked by name.
-            if statuses.contains(&Status::Timeout) {
-                self.check_service_replies(account, since_us).await;
-            }
+            self.check_service_replies(account).await;
         }))
         .await;
     }

@@ -78,27 +78,25 @@ impl Epoch<'_> {
         observed.cut_off.extend(capture.target.clone());
     }
 
-    /// The size of a service's reply cannot be estimated. If a leaf connection closed while an
-    /// instance that answered PING left another request unanswered, that one is not sent again.
-    pub(in crate::epoch) async fn check_service_replies(
-        &self,
-        account: &AccountConnection<'_>,
-        since_us: u64,
-    ) {
+    /// The size of a service's reply cannot be estimated. If a leaf connection closed in this epoch
+    /// and an instance that is alive left INFO or STATS unanswered, that request is not sent again.
+    ///
+    /// An instance answers in any order, so the replies that would have fitted may be lost, too.
+    pub(in crate::epoch) async fn check_service_replies(&self, account: &AccountConnection<'_>) {
         let lacks = |verb: &Verb| {
             let observed = self.observed.borrow();
             let mut own = observed
                 .services
                 .iter()
                 .filter(|(key, _)| Some(&key.account) == account.id.as_ref());
-            let count = |ids: Option<&BTreeSet<String>>| ids.map_or(0, BTreeSet::len);
             own.any(|(_, service)| {
-                count(service.answered(verb.name)) < count(service.answered(PING.name))
+                service.answered(verb.name).map_or(0, BTreeSet::len) < service.alive().len()
             })
         };
-        let asked = VERBS.into_iter().filter(|verb| self.may_ask(account, *verb));
+        let large = VERBS.into_iter().filter(|verb| verb.name != PING.name);
+        let asked = large.filter(|verb| self.may_ask(account, *verb));
         let lacking: Vec<Verb> = asked.filter(lacks).collect();
-        if lacking.is_empty() || !self.link_closed(account.link, "", since_us).await {
+        if lacking.is_empty() || !self.link_closed(account.link, "", 0).await {
             return;
         }
         for verb in lacking {

@@ -10,10 +10,14 @@
 
 pub mod container;
 pub mod document;
+#[doc(hidden)]
+pub mod encoding;
 pub mod gather;
-
+#[doc(hidden)]
+pub mod pasted;
 pub mod problem;
 mod renamed;
+mod tool;
 
 pub use container::{CompactEntries, Container, Entry, Reader};
 pub use gather::{Artifact, ArtifactKind, Gather};

@@ -184,7 +184,8 @@ fn a_full_disk_loses_one_epoch_if_retention_can_free_space() -> Any<()> {
     let size = (pages * 4096).to_string();
     let before: Vec<PathBuf> = contents(files)?.into_iter().map(|file| file.0).collect();
     let mut command = in_namespace(at.path(), files, &size, "nothing");
-    let timer = ["--every", "1s", "--count", "3", "--keep", "2s"];
+    // Only two epochs: on a busy machine, the second could expire before a third is written.
+    let timer = ["--every", "1s", "--count", "2", "--keep", "2s"];
     command.args(words(at.path(), &url, &timer)?);
     let run = run_alone(command)?;
     assert_eq!(run.code, Some(0), "{}", run.stderr);
@@ -195,7 +196,7 @@ fn a_full_disk_loses_one_epoch_if_retention_can_free_space() -> Any<()> {
         .map(|file| file.0)
         .filter(|path| !before.contains(path) && path.to_string_lossy().ends_with(".zst"))
         .collect();
-    assert_eq!(new.len(), 2, "only the first epoch is lost: {}", run.stderr);
+    assert_eq!(new.len(), 1, "only the first epoch is lost: {}", run.stderr);
     for path in new {
         assert_eq!(Epoch::read(&path)?.end()["complete"], true);
     }

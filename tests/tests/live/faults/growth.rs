@@ -9,7 +9,7 @@ use nats_hindsight_tests::verdicts::judge;
 use serde_json::Value;
 
 use crate::faults::process::Collector;
-use crate::faults::{VERSIONS, with_each};
+use crate::faults::{VERSIONS, patient, with_each};
 use crate::recorder::{Any, Epoch, Recorder};
 
 const LIMIT: Duration = Duration::from_mins(1);
@@ -26,7 +26,7 @@ fn a_server_that_joins_in_the_middle_of_an_epoch_is_no_gap() -> Any<()> {
         assert_eq!(recorder.collect(&args)?.code, Some(0), "{version}");
         // After the servers were discovered, and before they list their peers.
         proxy.hold(&format!("$SYS.REQ.SERVER.{}.ROUTEZ", system.id("a2")?));
-        let run = Collector::start(recorder.command(&args)?)?;
+        let run = Collector::start(patient(&recorder, &args)?)?;
         proxy.wait_held()?;
         system.add("A", "a3", version)?;
         proxy.release();
@@ -122,26 +122,49 @@ fn a_slow_link_loses_no_reply() -> Any<()> {
     })
 }
 
-/// The link is too slow for the time-outs. Missing replies are reported, and no server counts as
-/// silent for good.
+/// The links are too slow for the timeouts: from one request on, nothing arrives until the run has
+/// ended. Missing replies are reported, and no server or service counts as silent for good.
+///
+/// A limit on bandwidth would not do: whether a reply then beats its timeout depends on the load of
+/// the machine.
 #[test]
 fn a_link_that_is_too_slow_only_makes_epochs_partial() -> Any<()> {
     let system = System::builder().cluster("A", &["a1", "a2", "a3"], VERSIONS[1]).start()?;
     let orders = Service::python("orders", "1.2.0").on(&["a2", "a3"]).instances(2);
     let _orders = orders.start(&system)?;
     let recorder = Recorder::new()?;
-    let direct = [system.url("a1", "SYS")?, system.url("a1", "APP")?];
-    let speed = Speed { latency: Duration::from_millis(100), bytes_per_s: Some(6 << 10) };
-    let proxy = Proxy::slow(&system, "a1", speed)?;
-    let slow = [proxy.url(&system, "SYS")?, proxy.url(&system, "APP")?];
-    for (urls, codes) in [(&direct, [0, 0]), (&slow, [4, 1]), (&direct, [0, 0])] {
-        let args = ["--server", &urls[0], "--account-server", &urls[1], "--system", "s"];
+    let (servers, services) = (Proxy::start(&system, "a1")?, Proxy::start(&system, "a1")?);
+    let urls = [servers.url(&system, "SYS")?, services.url(&system, "APP")?];
+    let args = ["--server", &urls[0], "--account-server", &urls[1], "--system", "s"];
+    let assert_complete = || -> Any<()> {
+        let run = Collector::start(patient(&recorder, &args)?)?.wait(LIMIT)?;
+        assert_eq!(run.code, Some(0), "{}", run.stderr);
+        Ok(())
+    };
+    assert_complete()?;
+    // Before the servers are discovered, and after.
+    for (endpoint, discovered) in [("STATSZ", 0), ("VARZ", 3)] {
+        servers.hold(&format!("$SYS.REQ.SERVER.PING.{endpoint}"));
+        services.hold("$SRV.PING");
         let run = Collector::start(recorder.command(&args)?)?.wait(LIMIT)?;
-        assert!(run.code.is_some_and(|code| codes.contains(&code)), "{}", run.stderr);
+        servers.release();
+        services.release();
+        assert!(matches!(run.code, Some(1 | 4)), "{endpoint}: {}", run.stderr);
+        let epoch = recorder.last()?;
+        assert_eq!(epoch.end()["complete"], false, "{endpoint}");
+        assert!(epoch.statuses(endpoint).contains(&"timeout"), "{endpoint}: {}", run.stderr);
+        assert_eq!(epoch.replies("STATSZ").count(), discovered, "{endpoint}");
+        assert_eq!(epoch.replies("VARZ").count(), 0, "{endpoint}");
+        assert_complete()?;
     }
     let judged = judge(&Recording::folder(recorder.folder.path()), &[]);
     for server in ["A/a1", "A/a2", "A/a3"] {
-        let verdicts = judged.verdicts("HINT_001", server);
+        let mut verdicts = judged.verdicts("HINT_001", server);
+        assert_eq!(verdicts.len(), 5, "{server}");
+        if server == "A/a1" {
+            // A link that stalls before the discovery looks like a hang of the server behind it.
+            verdicts.remove(1);
+        }
         assert!(!verdicts.contains(&"finding".to_owned()), "{server}: {verdicts:?}");
     }
     assert_eq!(judged.findings("SERVICE_002", "APP/orders").len(), 0);

@@ -1,5 +1,6 @@
 //! Servers that hang, crash, restart and leave between two requests of an epoch.
 
+use std::process::Command;
 use std::time::Duration;
 
 use nats_hindsight_testkit::{Proxy, Service, System, wait_until};
@@ -7,7 +8,7 @@ use nats_hindsight_tests::recording::Recording;
 use nats_hindsight_tests::verdicts::judge;
 
 use crate::faults::process::Collector;
-use crate::faults::with_each;
+use crate::faults::{patient, with_each};
 use crate::recorder::{Any, Epoch, Recorder, Run};
 
 /// Longer than any epoch of these tests.
@@ -46,14 +47,15 @@ impl Scene {
     }
 
     /// Takes an epoch with an incident just before a request is sent. Returns the epoch and the
-    /// result of the run.
+    /// result of the run. `command` makes its command line.
     fn amid(
         &mut self,
+        command: fn(&Recorder, &[String]) -> Any<Command>,
         subject: &str,
         happens: impl FnOnce(&mut System) -> nats_hindsight_testkit::Result<()>,
     ) -> Any<(Epoch, Run)> {
         self.proxy.hold(subject);
-        let run = Collector::start(self.recorder.command(&self.arguments()?)?)?;
+        let run = Collector::start(command(&self.recorder, &self.arguments()?)?)?;
         self.proxy.wait_held()?;
         happens(&mut self.system)?;
         self.proxy.release();
@@ -110,7 +112,7 @@ fn a_hung_server_costs_two_time_outs_and_affects_no_other() -> Any<()> {
         let [a1, a2, a3] = ids.each_ref().map(String::as_str);
         // It hangs after its small replies, before the request for its connections.
         let connz = format!("$SYS.REQ.SERVER.{a3}.CONNZ");
-        let (epoch, run) = scene.amid(&connz, |system| system.hang("a3"))?;
+        let (epoch, run) = scene.amid(Recorder::command, &connz, |system| system.hang("a3"))?;
         assert_eq!(run.code, Some(4), "{version}: {}", run.stderr);
         assert_given_up(&epoch, a3);
         assert_eq!(epoch.end()["complete"], false, "{version}");
@@ -123,7 +125,7 @@ fn a_hung_server_costs_two_time_outs_and_affects_no_other() -> Any<()> {
         scene.system.resume("a3")?;
         scene.quiet()?;
         let varz = "$SYS.REQ.SERVER.PING.VARZ";
-        let (epoch, run) = scene.amid(varz, |system| system.hang("a3"))?;
+        let (epoch, run) = scene.amid(Recorder::command, varz, |system| system.hang("a3"))?;
         assert_eq!(run.code, Some(4), "{version}: {}", run.stderr);
         assert_given_up(&epoch, a3);
         assert!(answered(&epoch, "STATSZ", a3) && !answered(&epoch, "VARZ", a3), "{version}");
@@ -146,7 +148,7 @@ fn a_restarted_server_is_distinguished_from_a_hung_one() -> Any<()> {
         scene.quiet()?;
         let [a1, a2, a3] = ["a1", "a2", "a3"].map(|name| scene.system.id(name).unwrap_or_default());
         let connz = format!("$SYS.REQ.SERVER.{a3}.CONNZ");
-        let (epoch, run) = scene.amid(&connz, |system| {
+        let (epoch, run) = scene.amid(patient, &connz, |system| {
             system.kill("a3")?;
             system.wait_dropped("a3", nats_hindsight_testkit::PATIENCE)
         })?;
@@ -161,7 +163,7 @@ fn a_restarted_server_is_distinguished_from_a_hung_one() -> Any<()> {
         scene.quiet()?;
         let before = scene.system.id("a3")?;
         let connz = format!("$SYS.REQ.SERVER.{before}.CONNZ");
-        let (epoch, run) = scene.amid(&connz, |system| {
+        let (epoch, run) = scene.amid(patient, &connz, |system| {
             system.kill("a3")?;
             system.start("a3")
         })?;
@@ -185,7 +187,7 @@ fn a_lame_duck_is_silent_and_then_lost() -> Any<()> {
         scene.quiet()?;
         let [a1, a2, a3] = ["a1", "a2", "a3"].map(|name| scene.system.id(name).unwrap_or_default());
         let connz = format!("$SYS.REQ.SERVER.{a3}.CONNZ");
-        let (epoch, run) = scene.amid(&connz, |system| {
+        let (epoch, run) = scene.amid(Recorder::command, &connz, |system| {
             system.lame_duck("a3")?;
             wait_until("a3 leaves", LIMIT, || {
                 let log = system.log("a3").map_err(|error| error.to_string())?;

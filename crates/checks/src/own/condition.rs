@@ -1,7 +1,7 @@
 //! Conditions over the columns of a table, in CEL, the Common Expression Language.
 //!
 //! All numbers are fractions, because people write `used > 0.9 * limit`. What a reply does not tell makes the
-//! answer unknown, unless the rest decides it: `&&` and `||` of CEL see to that.
+//! answer unknown, unless the rest decides it: `&&` and `||` of CEL see to that. So does a division by zero.
 
 use std::sync::{Arc, LazyLock};
 use std::thread;
@@ -29,6 +29,10 @@ const STACK: usize = 256 << 20;
 /// The time of the epoch, beside the columns.
 const NOW: &str = "now";
 
+/// The function that replaces `/`. CEL divides by zero as IEEE 754 does, and an infinity or NaN would then
+/// decide a comparison. No condition can spell this name.
+const DIVIDE: &str = "@divide";
+
 /// Names that people write in place of large numbers.
 const NUMBERS: [(&str, f64); 7] = [
     ("second", NANOS),
@@ -47,6 +51,7 @@ static ENV: LazyLock<Arc<Env>> = LazyLock::new(|| Arc::new(Env::stdlib()));
 #[derive(Debug)]
 pub(super) struct Condition {
     expression: IdedExpr,
+    divides: bool,
     /// The columns that it reads.
     pub(super) columns: Vec<&'static Declared>,
 }
@@ -63,7 +68,7 @@ impl Condition {
             };
             Some(*depth)
         });
-        if text.len() > LONGEST || depth.max().unwrap_or_default() > DEEPEST {
+        if text.chars().count() > LONGEST || depth.max().unwrap_or_default() > DEEPEST {
             let why = format!("at most {LONGEST} characters and {DEEPEST} brackets in brackets");
             return Err(mistake(None, why));
         }
@@ -81,6 +86,9 @@ impl Condition {
         value: impl Fn(&'static Declared) -> Option<Value>,
     ) -> Option<bool> {
         let mut context = context(now);
+        if self.divides {
+            context.add_function(DIVIDE, divide).ok()?;
+        }
         for column in &self.columns {
             if let Some(value) = value(column) {
                 context.add_variable_from_value(column.name.to_lowercase(), value);
@@ -99,6 +107,23 @@ fn context(now: jiff::Timestamp) -> Context<'static, 'static> {
     context
 }
 
+/// The quotient of two numbers, or an error if it is not a finite number.
+fn divide(dividend: Value, divisor: Value) -> Result<Value, ExecutionError> {
+    let (Some(one), Some(other)) = (value::number(&dividend), value::number(&divisor)) else {
+        return Err(ExecutionError::UnsupportedBinaryOperator("div", dividend, divisor));
+    };
+    let quotient = Some(one / other).filter(|quotient| quotient.is_finite());
+    quotient.map(Value::Float).ok_or(ExecutionError::DivisionByZero(dividend))
+}
+
+/// [`divide`] for the sample, whose numbers are all zero. An error would hide the mistakes around the quotient.
+fn divide_sample(dividend: Value, divisor: Value) -> Result<Value, ExecutionError> {
+    match divide(dividend, divisor) {
+        Err(ExecutionError::DivisionByZero(_)) => Ok(Value::Float(0.0)),
+        other => other,
+    }
+}
+
 /// A mistake, and its place in the text if there is one.
 type At = (Option<usize>, String);
 
@@ -113,15 +138,18 @@ fn read(text: &str, table: TableKind) -> Result<Condition, At> {
         }
         // The parser lists all that it knows.
         let why = first.msg.split(" expecting ").next().unwrap_or(&first.msg);
-        (Some(before + number(column)), why.to_owned())
+        // It counts columns in characters.
+        let within = text[before..].chars().take(number(column)).map(char::len_utf8).sum::<usize>();
+        (Some(before + within), why.to_owned())
     })?;
-    let mut reader = Reader { table, info: program.source_info(), columns: Vec::new() };
+    let mut reader =
+        Reader { table, info: program.source_info(), columns: Vec::new(), divides: false };
     let mut expression = program.expression().clone();
     reader.prepare(&mut expression)?;
-    reader.check(&expression, &reader.sample())?;
+    reader.check(&expression, &reader.sample()?)?;
     reader.columns.order_by_key(|column| column.name);
     reader.columns.dedup_by_key(|column| column.name);
-    Ok(Condition { expression, columns: reader.columns })
+    Ok(Condition { expression, divides: reader.divides, columns: reader.columns })
 }
 
 /// Finds the columns of a condition and its mistakes.
@@ -129,6 +157,7 @@ struct Reader<'a> {
     table: TableKind,
     info: &'a SourceInfo,
     columns: Vec<&'static Declared>,
+    divides: bool,
 }
 
 impl Reader<'_> {
@@ -157,6 +186,10 @@ impl Reader<'_> {
                 }
             }
             Expr::Call(call) => {
+                if call.func_name == operators::DIVIDE {
+                    DIVIDE.clone_into(&mut call.func_name);
+                    self.divides = true;
+                }
                 call.target.iter_mut().try_for_each(|target| self.prepare(target))?;
                 call.args.iter_mut().try_for_each(|argument| self.prepare(argument))?;
             }
@@ -184,12 +217,13 @@ impl Reader<'_> {
     }
 
     /// Values of the types that the columns have.
-    fn sample(&self) -> Context<'static, 'static> {
+    fn sample(&self) -> Result<Context<'static, 'static>, At> {
         let mut context = context(jiff::Timestamp::UNIX_EPOCH);
+        context.add_function(DIVIDE, divide_sample).map_err(|error| (None, error.to_string()))?;
         for column in &self.columns {
             context.add_variable_from_value(column.name.to_lowercase(), value::sample(column.of));
         }
-        context
+        Ok(context)
     }
 
     /// Finds parts that no row could answer. `&&` and `||` would hide them.
@@ -224,6 +258,68 @@ impl Reader<'_> {
                 Err((self.at(node), why))
             }
             Err(error) => Err((self.at(node), error.to_string())),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(text: &str) -> Result<Condition, Mistake> {
+        Condition::read("finding", text, TableKind::Streams)
+    }
+
+    /// The answer for a stream with two subjects.
+    fn holds(text: &str, bytes: f64, messages: f64) -> Option<bool> {
+        let value = |column: &'static Declared| match column.name.to_lowercase().as_str() {
+            "bytes" => Some(Value::Float(bytes)),
+            "messages" => Some(Value::Float(messages)),
+            "subjects" => Some(vec!["a", "b"].into()),
+            _ => None,
+        };
+        read(text).unwrap().holds(jiff::Timestamp::UNIX_EPOCH, value)
+    }
+
+    #[test]
+    fn a_condition_may_divide_by_a_column() {
+        assert_eq!(holds("bytes / messages > 10", 21.0, 2.0), Some(true));
+        assert_eq!(holds("bytes / messages > 10", 20.0, 2.0), Some(false));
+        assert_eq!(holds("bytes / KiB / messages == 0.5", 1024.0, 2.0), Some(true));
+        assert_eq!(holds("messages / size(subjects) == 1.5", 0.0, 3.0), Some(true));
+    }
+
+    #[test]
+    fn a_division_by_zero_is_unknown_unless_the_rest_decides() {
+        for bytes in [0.0, 5.0] {
+            for (text, answer) in [
+                ("bytes / messages > 10", None),
+                ("!(bytes / messages > 10)", None),
+                ("bytes / messages == 10", None),
+                ("bytes / messages != 10", None),
+                ("bytes / messages in [1, 2]", None),
+                ("1 / (bytes / messages) < 10", None),
+                ("messages == 0 && bytes / messages > 10", None),
+                ("messages > 0 && bytes / messages > 10", Some(false)),
+                ("bytes / messages > 10 && messages > 0", Some(false)),
+                ("bytes / messages > 10 || messages == 0", Some(true)),
+                ("(messages > 0 ? bytes / messages : 0) > 10", Some(false)),
+            ] {
+                assert_eq!(holds(text, bytes, 0.0), answer, "{text} with {bytes} bytes");
+            }
+        }
+    }
+
+    #[test]
+    fn a_quotient_hides_no_mistake() {
+        for (text, why) in [
+            ("bytes / messages", "a condition is true or false"),
+            ("bytes / messages == 'x'", "a number is never equal to a text"),
+            ("bytes / messages > 'x'", "no matching overload"),
+            ("bytes / name > 1", "div"),
+        ] {
+            let said = read(text).unwrap_err().why;
+            assert!(said.contains(why), "{text}: {said}");
         }
     }
 }

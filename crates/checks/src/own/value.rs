@@ -68,6 +68,16 @@ pub(super) fn sample(of: Type) -> Value {
     }
 }
 
+/// A number of any type as a fraction. `size()` returns an integer.
+pub(super) const fn number(value: &Value) -> Option<f64> {
+    match *value {
+        Value::Float(number) => Some(number),
+        Value::Int(whole) => Some(whole as f64),
+        Value::UInt(whole) => Some(whole as f64),
+        _ => None,
+    }
+}
+
 /// What a value is, for a message.
 pub(super) const fn word(value: &Value) -> &'static str {
     match value {

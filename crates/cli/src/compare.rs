@@ -8,6 +8,7 @@ use std::process::{Command, ExitCode};
 
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::Sentence;
+use nats_hindsight_bundle::encoding::decode;
 use nats_hindsight_cases::workers::on_all_cores;
 use nats_hindsight_render::{json, markdown};
 use serde::Serialize;
@@ -77,11 +78,11 @@ pub(crate) fn run(
 fn recordings(folders: &[PathBuf]) -> Result<Vec<PathBuf>, CliError> {
     let mut all = Vec::new();
     for folder in folders {
-        let entries = fs::read_dir(folder).map_err(|error| {
+        let entries = nats_hindsight_settings::folder::entries(folder).map_err(|error| {
             CliError::Usage(format!("cannot read {}: {error}", folder.display()))
         })?;
-        let paths = entries.flatten().map(|entry| entry.path());
-        let (folders, files): (Vec<_>, Vec<_>) = paths.partition(|path| path.is_dir());
+        let (folders, files): (Vec<_>, Vec<_>) =
+            entries.into_iter().partition(|path| path.is_dir());
         if folders.is_empty() || files.iter().any(|file| file.to_string_lossy().ends_with(".zst")) {
             all.push(folder.clone());
         } else {
@@ -111,8 +112,8 @@ fn report(of: &Path, own_checks: Option<&Path>, recording: &Path) -> Result<Valu
         let output = command.arg(recording).output();
         output.map_err(|error| format!("{}: {error}", of.display()))?.stdout
     };
-    let report: Value =
-        serde_json::from_slice(&text).map_err(|_| format!("{} gave no report", of.display()))?;
+    let report: Value = serde_json::from_str(&decode(&text).text)
+        .map_err(|_| format!("{} gave no report", of.display()))?;
     if report["systems"].as_array().is_none_or(Vec::is_empty) {
         return Err("there is no epoch in it".to_owned());
     }

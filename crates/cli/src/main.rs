@@ -90,7 +90,7 @@ fn refuse(error: &clap::Error) -> ExitCode {
 }
 
 fn run(cli: Cli) -> Result<ExitCode, CliError> {
-    let mut loader = Loader::default();
+    let mut loader = Loader::with_notes(|text| error::print_message("note", text));
     if let Some(folder) = &cli.own_checks {
         loader.own_checks(folder)?;
     }

@@ -73,7 +73,8 @@ pub(crate) fn run(
     }
     let mut cases = Vec::new();
     for folder in &args.folders {
-        let found = cases::find_with(folder, loader.rules()).map_err(|error| {
+        let note = &mut |text: &str| print_message("note", text);
+        let found = cases::find_noting(folder, loader.rules(), note).map_err(|error| {
             CliError::Usage(format!("cannot read cases in {}: {error}", folder.display()))
         })?;
         cases.extend(found);

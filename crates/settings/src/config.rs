@@ -255,10 +255,11 @@ fn string(value: &Value<'_>) -> Result<String, Mistake> {
 }
 
 fn expected(value: &Value<'_>, what: &str) -> Mistake {
-    Mistake::at(
-        value,
-        format!("expected {what}, found a value of type {}", value.get_ref().type_str()),
-    )
+    let found = match value.get_ref() {
+        DeValue::String(text) => format!("the string {text:?}"),
+        other => format!("a value of type {}", other.type_str()),
+    };
+    Mistake::at(value, format!("expected {what}, found {found}"))
 }
 
 fn table<'a, 'i>(value: &'a Value<'i>) -> Result<&'a DeTable<'i>, Mistake> {

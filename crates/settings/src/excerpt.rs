@@ -5,8 +5,13 @@ use std::ops::Range;
 
 use nats_hindsight_analyzer::plain;
 
+use crate::lookalike;
+
+/// Most levels of tables and arrays. The parser has this limit, and we only name it.
+const LEVELS: usize = 80;
+
 /// A mistake in a configuration file.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct ConfigError {
     path: String,
     line: usize,
@@ -26,10 +31,14 @@ impl fmt::Display for ConfigError {
 impl ConfigError {
     /// An error about a part of the text.
     pub(crate) fn new(path: &str, text: &str, span: Range<usize>, why: String) -> Self {
-        let at = floor(text, span.start.min(text.len()));
+        let at = text.floor_char_boundary(span.start);
         let from = text[..at].rfind('\n').map_or(0, |newline| newline + 1);
         let to = text[at..].find('\n').map_or(text.len(), |newline| at + newline);
-        let end = floor(text, span.end.clamp(at, to));
+        let end = text.ceil_char_boundary(span.end.clamp(at, to));
+        let why = match lookalike::cause(&text[at..end]) {
+            Some(cause) => format!("{why}; {cause}"),
+            None => why,
+        };
         let marked = plain::width(&text[at..end]).max(1);
         Self {
             path: path.to_owned(),
@@ -45,7 +54,16 @@ impl ConfigError {
     /// An error of the parser.
     pub(crate) fn of_toml(path: &str, text: &str, error: &toml::de::Error) -> Self {
         let span = error.span().unwrap_or(0..0);
-        Self::new(path, text, span, error.message().replace('\n', "; "))
+        let span = lookalike::in_syntax(text, span.start).unwrap_or(span);
+        let why = if ["cannot recurse", "recursion limit"]
+            .iter()
+            .any(|words| error.message().starts_with(words))
+        {
+            format!("this is nested deeper than the limit of {LEVELS} levels")
+        } else {
+            error.message().replace('\n', "; ")
+        };
+        Self::new(path, text, span, why)
     }
 
     /// The line with marks below the mistake, for a terminal. The text is escaped.
@@ -55,12 +73,4 @@ impl ConfigError {
         let [line, mark] = &self.excerpt;
         format!("{margin} |\n{number} | {line}\n{margin} | {mark}")
     }
-}
-
-/// The last character boundary at or before an offset.
-fn floor(text: &str, mut at: usize) -> usize {
-    while !text.is_char_boundary(at) {
-        at -= 1;
-    }
-    at
 }

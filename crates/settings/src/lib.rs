@@ -7,8 +7,12 @@
 
 mod config;
 mod excerpt;
-mod file;
+#[doc(hidden)]
+pub mod file;
+#[doc(hidden)]
+pub mod folder;
 mod loader;
+mod lookalike;
 pub mod names;
 pub mod own;
 pub mod size;
@@ -22,10 +26,11 @@ use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::ConfigUsed;
 use nats_hindsight_analyzer::settings::Settings;
 use serde::{Deserialize, Serialize};
-use sha2::{Digest, Sha256};
 
 pub use excerpt::ConfigError;
 pub use loader::Loader;
+
+use crate::file::TomlFile;
 
 /// Why settings cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -51,6 +56,9 @@ pub enum SettingsError {
 pub struct ConfigFile {
     path: String,
     text: String,
+    /// Digest of the bytes of the file. Without it, they are those of the text.
+    #[serde(default)]
+    digest: Option<String>,
 }
 
 impl ConfigFile {
@@ -67,10 +75,11 @@ impl ConfigFile {
     /// The file, and its folder of own checks. These are read first, because other sections may name them.
     fn read(path: &Path) -> Result<(Self, Option<PathBuf>), SettingsError> {
         let shown = path.display().to_string();
-        let text = file::read(path)
+        let file = TomlFile::read(path)
             .map_err(|source| SettingsError::Unreadable { path: shown.clone(), source })?;
+        let text = file.certain_text()?.to_owned();
         let own_checks = config::own_checks(&text).map(|folder| path.with_file_name(folder));
-        Ok((Self { path: shown, text }, own_checks))
+        Ok((Self { path: shown, text, digest: Some(file.digest) }, own_checks))
     }
 
     /// The settings in it, for the rules of the process.
@@ -88,7 +97,7 @@ impl ConfigFile {
     pub fn settings_for(&self, rules: &Rules) -> Result<Settings, ConfigError> {
         let mut settings = Settings::default();
         config::read(&self.path, &self.text, rules, &mut settings)?;
-        let digest = format!("sha256:{:x}", Sha256::digest(self.text.as_bytes()));
+        let digest = self.digest.clone().unwrap_or_else(|| file::digest(self.text.as_bytes()));
         settings.config.push(ConfigUsed { path: self.path.clone(), digest });
         Ok(settings)
     }
@@ -142,5 +151,7 @@ fn set_one(argument: &str, rules: &Rules, settings: &mut Settings) -> Result<(),
 
 #[cfg(test)]
 mod documented;
+#[cfg(test)]
+mod saved;
 #[cfg(test)]
 mod tests;

@@ -16,9 +16,15 @@ pub struct Loader {
     /// Canonical paths, because both an option and the configuration may name the same folder.
     folders: BTreeSet<PathBuf>,
     files: Vec<PathBuf>,
+    note: Option<fn(&str)>,
 }
 
 impl Loader {
+    /// A loader that calls `note` with a sentence about each file that looks like a check but is not loaded.
+    pub fn with_notes(note: fn(&str)) -> Self {
+        Self { note: Some(note), ..Self::default() }
+    }
+
     /// Adds the checks in a folder to the rules, unless it was read before.
     ///
     /// # Errors
@@ -28,9 +34,14 @@ impl Loader {
         if !self.folders.contains(&canonical) {
             // A mistake in one file must not leave the checks of the others behind.
             let mut rules = self.rules.clone();
-            let files = own::each(folder, &mut |declared| rules.declare(declared).map(|_| ()))?;
+            let found = own::each(folder, &mut |declared| rules.declare(declared).map(|_| ()))?;
             self.rules = rules;
-            self.files.extend(files);
+            self.files.extend(found.files);
+            if let Some(note) = self.note {
+                for text in &found.notes {
+                    note(text);
+                }
+            }
             self.folders.insert(canonical);
         }
         Ok(())

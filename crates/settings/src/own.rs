@@ -1,10 +1,10 @@
 //! Reads checks that somebody else declares: a folder with a file for each.
 
 use std::collections::BTreeSet;
+use std::io;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
-use std::{fs, io};
 
 use nats_hindsight_analyzer::check::Check;
 use nats_hindsight_analyzer::checks::own::{Declaration, Mistake, declare};
@@ -12,7 +12,11 @@ use nats_hindsight_analyzer::registry::Rules;
 use toml::de::DeTable;
 
 use crate::excerpt::ConfigError;
-use crate::{SettingsError, file};
+use crate::file::TomlFile;
+use crate::{SettingsError, folder};
+
+/// Keys by which a check is recognized in a file of any name.
+const KEYS: &[&str] = &["code", "finding"];
 
 /// The checks in a folder, to be added to `Options::checks`.
 ///
@@ -38,33 +42,53 @@ pub(crate) fn canonical(folder: &Path) -> Result<PathBuf, SettingsError> {
     folder.canonicalize().map_err(unreadable(folder))
 }
 
-/// Passes each declaration in a folder to `declare`, in the order of the file names, and returns the files.
+/// The checks in a folder.
+#[derive(Default)]
+pub(crate) struct Found {
+    pub(crate) files: Vec<PathBuf>,
+    /// A sentence about each file that looks like a check but is not loaded.
+    pub(crate) notes: Vec<String>,
+}
+
+/// Passes each declaration in a folder to `declare`, in the order of the file names.
 pub(crate) fn each(
     folder: &Path,
     declare: &mut dyn FnMut(&Declaration) -> Result<(), Mistake>,
-) -> Result<Vec<PathBuf>, SettingsError> {
-    let files = files(folder).map_err(unreadable(folder))?;
-    for path in &files {
-        let text = file::read(path).map_err(unreadable(path))?;
-        let shown = path.display().to_string();
-        let declared: Declaration =
-            toml::from_str(&text).map_err(|error| ConfigError::of_toml(&shown, &text, &error))?;
-        declare(&declared).map_err(|mistake| {
-            ConfigError::new(&shown, &text, place(&text, &mistake), mistake.why)
+) -> Result<Found, SettingsError> {
+    let found = find(folder).map_err(unreadable(folder))?;
+    for path in &found.files {
+        let file = TomlFile::read(path).map_err(unreadable(path))?;
+        declare(&file.parse()?).map_err(|mistake| {
+            let (shown, text) = (path.display().to_string(), file.text());
+            ConfigError::new(&shown, text, place(text, &mistake), mistake.why)
         })?;
     }
-    Ok(files)
+    Ok(found)
 }
 
-fn files(folder: &Path) -> io::Result<Vec<PathBuf>> {
-    let paths = fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path()));
-    let mut paths = paths.collect::<io::Result<Vec<_>>>()?;
-    paths.retain(|path| path.extension().is_some_and(|extension| extension == "toml"));
-    if paths.is_empty() {
-        return Err(io::Error::other("there is no .toml file in it"));
+fn find(top: &Path) -> io::Result<Found> {
+    let mut found = Found::default();
+    let note = |path: &Path, advice: &str| {
+        format!("{} is not loaded as a check; {advice}", path.display())
+    };
+    let paths = folder::entries(top)?;
+    for path in &paths {
+        if path.is_dir() {
+            // Subfolders are for cases and recordings, so one that cannot be listed is no error here.
+            let inner = folder::entries(path).unwrap_or_default();
+            let checks = inner.iter().filter(|path| folder::has_keys(path, KEYS));
+            found.notes.extend(checks.map(|path| note(path, "subfolders are not searched")));
+        } else if folder::is_toml(path, &paths) {
+            found.files.push(path.clone());
+        } else if folder::resembles_toml(path, KEYS) {
+            found.notes.push(note(path, "its name has to end in .toml"));
+        }
     }
-    paths.sort();
-    Ok(paths)
+    if found.files.is_empty() {
+        found.notes.insert(0, "there is no .toml file in it".to_owned());
+        return Err(io::Error::other(found.notes.join("; ")));
+    }
+    Ok(found)
 }
 
 fn unreadable(path: &Path) -> impl Fn(io::Error) -> SettingsError {

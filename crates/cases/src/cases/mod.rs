@@ -23,11 +23,14 @@ use nats_hindsight_analyzer::engine::Options;
 use nats_hindsight_analyzer::inventory::Inventory;
 use nats_hindsight_analyzer::registry;
 use nats_hindsight_analyzer::settings::Settings;
+use nats_hindsight_settings::file::TomlFile;
 use serde::Deserialize;
 use serde_json::Value;
 
 use self::expected::Expected;
 pub use self::expected::Wrong;
+#[doc(hidden)]
+pub use self::find::find_noting;
 pub use self::find::{find, find_with};
 use crate::recording::{Epoch, Recording, fixtures};
 use crate::verdicts::{Judged, judge_opened, settings};
@@ -44,7 +47,7 @@ pub struct Case {
     pub kind: &'static str,
     /// Path of its file.
     pub path: PathBuf,
-    text: String,
+    file: TomlFile,
     /// The check of that code among the rules with which the case was found.
     check: Option<&'static Check>,
 }
@@ -138,11 +141,16 @@ impl Case {
             let text = format!("the expected verdicts do not fit the kind {}", self.kind);
             wrong.push(Wrong::new(text));
         }
+        if self.file.is_guessed() && wrong.iter().any(Wrong::can_be_accepted) {
+            let text = "to accept this, save the case as UTF-8: a comment is in another encoding";
+            wrong.push(Wrong::new(text.to_owned()));
+        }
         Ran { wrong, judged }
     }
 
     fn script(&self) -> Result<Script, String> {
-        let mut script: Script = toml::from_str(&self.text).map_err(|error| error.to_string())?;
+        let mut script: Script =
+            self.file.parse().map_err(|error| format!("{error}\n{}", error.excerpt()))?;
         let beside = self.path.with_file_name(&script.fixture);
         if let Some(beside) = std::path::absolute(beside).ok().filter(|path| path.exists()) {
             script.fixture = beside.to_string_lossy().into_owned();
@@ -160,11 +168,11 @@ impl Case {
     pub fn accepted(&self, wrong: &[Wrong]) -> String {
         let mut fixes: Vec<_> = wrong.iter().filter_map(|wrong| wrong.fix.as_ref()).collect();
         fixes.sort_by_key(|(place, _)| place.start);
-        let mut text = self.text.clone();
+        let mut text = self.file.text().to_owned();
         for (place, value) in fixes.into_iter().rev() {
             text.replace_range(place.clone(), value);
         }
-        text
+        self.file.as_saved(&text)
     }
 
     /// The edited recording.
@@ -177,7 +185,7 @@ impl Case {
 
     /// Recording and epoch that the case edits, if it is a single epoch.
     pub fn edits_epoch(&self) -> Option<(String, usize)> {
-        let script: Script = toml::from_str(&self.text).ok()?;
+        let script: Script = self.file.parse().ok()?;
         Some((script.fixture, script.epoch?))
     }
 }

@@ -15,6 +15,7 @@ use nats_hindsight_snapshot::wire::{ApiError, BareReply, ServerIdentity};
 use serde::de::Error as _;
 use serde_json::value::RawValue;
 
+pub(crate) use recognise::by_keys;
 pub use recognise::recognise;
 
 use crate::problem::Problem;

@@ -46,6 +46,28 @@ pub fn recognise(body: &str) -> Result<Option<Endpoint>, serde_json::Error> {
     Ok(features.service().or_else(|| features.monitoring()).or_else(|| features.nested()))
 }
 
+/// The endpoint of a reply that has all the keys by which it is known.
+pub(crate) fn by_keys(has: impl Fn(&[&str]) -> bool) -> Option<Endpoint> {
+    let table: [(&[&str], Endpoint); 14] = [
+        (&["num_connections", "connections"], Endpoint::CONNZ),
+        (&["num_routes", "routes"], Endpoint::ROUTEZ),
+        (&["outbound_gateways", "inbound_gateways"], Endpoint::GATEWAYZ),
+        (&["leafnodes", "leafs"], Endpoint::LEAFZ),
+        (&["num_subscriptions", "num_cache"], Endpoint::SUBSZ),
+        (&["memory", "storage", "streams", "consumers"], Endpoint::JSZ),
+        // Servers 2.2 to 2.6 have `total_streams` instead, and omit it at zero.
+        (&["server_id", "memory", "storage", "api"], Endpoint::JSZ),
+        (&["account_statz"], Endpoint::ACCOUNT_STATZ),
+        (&["server_id", "account_detail"], Endpoint::ACCOUNTZ_DETAIL),
+        (&["server_id", "now", "accounts"], Endpoint::ACCOUNTZ),
+        (&["memstats", "cmdline"], Endpoint::EXPVARZ),
+        (&["server_id", "version", "start", "mem", "in_msgs"], Endpoint::VARZ),
+        (&["start", "mem", "cores", "sent", "received"], Endpoint::STATSZ),
+        (&["user", "account"], Endpoint::USER_INFO),
+    ];
+    table.into_iter().find(|(keys, _)| has(keys)).map(|(_, name)| name)
+}
+
 /// The text of a JSON string; `None` for other values.
 fn text(value: &RawValue) -> Option<Cow<'_, str>> {
     serde_json::from_str::<Key<'_>>(value.get()).ok().map(|Key(text)| text)
@@ -76,22 +98,7 @@ impl Features<'_> {
 
     /// Recognises replies of servers by keys that only they have.
     fn monitoring(&self) -> Option<Endpoint> {
-        let table: [(&[&str], Endpoint); 13] = [
-            (&["num_connections", "connections"], Endpoint::CONNZ),
-            (&["num_routes", "routes"], Endpoint::ROUTEZ),
-            (&["outbound_gateways", "inbound_gateways"], Endpoint::GATEWAYZ),
-            (&["leafnodes", "leafs"], Endpoint::LEAFZ),
-            (&["num_subscriptions", "num_cache"], Endpoint::SUBSZ),
-            (&["memory", "storage", "streams", "consumers"], Endpoint::JSZ),
-            (&["account_statz"], Endpoint::ACCOUNT_STATZ),
-            (&["server_id", "account_detail"], Endpoint::ACCOUNTZ_DETAIL),
-            (&["server_id", "now", "accounts"], Endpoint::ACCOUNTZ),
-            (&["memstats", "cmdline"], Endpoint::EXPVARZ),
-            (&["server_id", "version", "start", "mem", "in_msgs"], Endpoint::VARZ),
-            (&["start", "mem", "cores", "sent", "received"], Endpoint::STATSZ),
-            (&["user", "account"], Endpoint::USER_INFO),
-        ];
-        let found = table.into_iter().find(|(keys, _)| self.keys.has(keys)).map(|(_, name)| name);
+        let found = by_keys(|keys| self.keys.has(keys));
         let health = ["status", "status_code", "error", "errors"];
         if found.is_none() && self.keys.has(&["status"]) && self.keys.only(&health) {
             return Some(Endpoint::HEALTHZ);

@@ -1,4 +1,7 @@
 //! Finds replies that were saved by hand, from a monitoring port or from the output of `nats req`.
+//!
+//! This module is frozen: it stays as it was released, for programs that use it. Hindsight itself reads such files
+//! with a reader that also removes wrapping and repairs damaged JSON.
 
 use std::borrow::Cow;
 

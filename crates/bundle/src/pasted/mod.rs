@@ -1,11 +1,22 @@
 //! Reads text as people paste or attach it: replies of servers, JetStream API responses and output of the `nats`
 //! tool, with prompts, prose and markup around them.
+//!
+//! `unwrap` removes what terminals, mail and browsers add, and keeps every line at its number. `json` finds the JSON
+//! in the result and repairs it, `recognise` decides what each value is, and `tool` reads the text output of `nats`.
+//! `others` names what is left. Every step takes linear time.
 
+mod found;
+mod json;
+mod others;
 mod reading;
+mod recognise;
+mod renderings;
 mod tree;
+mod unwrap;
 
 use nats_hindsight_snapshot::format::Limits;
 
+use found::Found;
 pub use reading::{Body, Document, Kind, Other, Poll, Reading, Remark, RemarkKind};
 pub use tree::{Node, Rounded, Value};
 
@@ -15,14 +26,52 @@ pub const MAX_TREE: usize = 32 << 20;
 /// Most levels of objects and lists in a tree.
 pub const MAX_DEPTH: usize = 64;
 
-/// Reads a file of text in any encoding.
-pub fn read(bytes: &[u8], _limits: &Limits) -> Reading {
-    let mut reading = Reading::default();
-    crate::tool::read(&crate::encoding::decode(bytes).text, &mut reading);
-    reading
+/// Most remarks about one text. One more says that there were too many.
+pub const MAX_REMARKS: usize = 1000;
+
+/// Reads a file of text in any encoding. Limit `max_entries` applies to the number of documents.
+pub fn read(bytes: &[u8], limits: &Limits) -> Reading {
+    let decoded = crate::encoding::decode(bytes);
+    let mut found = Found::new(limits);
+    if let Some(line) = decoded.guessed_at {
+        let text = "The text is neither UTF-8 nor UTF-16; Windows-1252 was assumed.";
+        found.remark(RemarkKind::Note, u32::try_from(line).unwrap_or(u32::MAX), text);
+    }
+    if others::is_own_page(&decoded.text) {
+        found.other(Other::OwnOutput);
+        return found.finish();
+    }
+    let text = unwrap::clean(decoded.text);
+    let rest = json::scan(&text, &mut found);
+    for &(line, part) in &rest {
+        others::find(part, &mut found);
+        renderings::find(part, line, &mut found);
+    }
+    if !rest.is_empty() {
+        crate::tool::read(&text, &mut found.reading);
+    }
+    found.finish()
 }
 
-/// Parses one valid JSON value that begins on a line.
-pub fn parse(_json: &str, _line: u32) -> Option<Node> {
-    None
+/// Parses one valid JSON value that begins on a line. `None` if it is not valid, repeats a key, or exceeds
+/// [`MAX_TREE`] or [`MAX_DEPTH`].
+pub fn parse(json: &str, line: u32) -> Option<Node> {
+    json::parse(json, line)
+}
+
+/// The number of line breaks in a text.
+fn breaks(text: &str) -> u32 {
+    u32::try_from(memchr::memchr_iter(b'\n', text.as_bytes()).count()).unwrap_or(u32::MAX)
+}
+
+/// Whether a text contains another. On large texts this is faster than `str::contains`.
+fn holds(text: &str, part: &str) -> bool {
+    memchr::memmem::find(text.as_bytes(), part.as_bytes()).is_some()
+}
+
+/// What follows a pattern at the start of a text. In the pattern, `9` stands for any digit.
+fn behind<'a>(text: &'a str, pattern: &str) -> Option<&'a str> {
+    let fits =
+        |(byte, wanted): (u8, u8)| byte == wanted || (wanted == b'9' && byte.is_ascii_digit());
+    text.bytes().zip(pattern.bytes()).all(fits).then(|| text.get(pattern.len()..))?
 }

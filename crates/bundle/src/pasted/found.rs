@@ -1,0 +1,68 @@
+//! Collects what is found in a text, within the limits.
+
+use nats_hindsight_snapshot::format::Limits;
+
+use super::{Document, MAX_REMARKS, Other, Reading, Remark, RemarkKind};
+
+/// A reading in the making.
+pub(super) struct Found {
+    pub(super) reading: Reading,
+    max_documents: usize,
+}
+
+impl Found {
+    pub(super) fn new(limits: &Limits) -> Self {
+        let max_documents = usize::try_from(limits.max_entries).unwrap_or(usize::MAX);
+        Self { reading: Reading::default(), max_documents }
+    }
+
+    /// Whether there are too many documents. One more than the limit is kept, to tell where reading stopped.
+    pub(super) fn is_full(&self) -> bool {
+        self.count() > self.max_documents
+    }
+
+    pub(super) fn count(&self) -> usize {
+        self.reading.documents.len()
+    }
+
+    pub(super) fn document(&mut self, document: Document) {
+        if !self.is_full() {
+            self.reading.documents.push(document);
+        }
+    }
+
+    pub(super) fn remark(&mut self, kind: RemarkKind, line: u32, text: impl Into<String>) {
+        if self.reading.remarks.len() <= MAX_REMARKS {
+            self.reading.remarks.push(Remark { kind, line, text: text.into() });
+        }
+    }
+
+    pub(super) fn other(&mut self, other: Other) {
+        self.reading.others.insert(other);
+    }
+
+    /// Sorts by line, and says which limits were exceeded.
+    pub(super) fn finish(self) -> Reading {
+        let Reading { mut documents, mut remarks, others } = self.reading;
+        let limit = |line, text| Remark { kind: RemarkKind::Limit, line, text };
+        documents.sort_by_key(|document| document.line);
+        remarks.sort_by_key(|remark| remark.line);
+        if let Some(line) = remarks.get(MAX_REMARKS).map(|remark| remark.line) {
+            remarks.truncate(MAX_REMARKS);
+            let text = format!(
+                "There are more than {MAX_REMARKS} remarks about this text; the rest are not listed."
+            );
+            remarks.push(limit(line, text));
+        }
+        let max = self.max_documents;
+        if let Some(line) = documents.get(max).map(|document| document.line) {
+            documents.truncate(max);
+            let text = format!(
+                "The text has more documents than limit `max_entries` allows ({max}); the rest are not read."
+            );
+            remarks.push(limit(line, text));
+            remarks.sort_by_key(|remark| remark.line);
+        }
+        Reading { documents, remarks, others }
+    }
+}

@@ -1,0 +1,204 @@
+//! Recognises a part of a reply by its distinctive keys, and puts it into the open reply that it belongs to.
+
+use nats_hindsight_snapshot::Endpoint;
+
+use super::{Context, Outcome, note, reply};
+use crate::pasted::json::{Fields, View};
+use crate::pasted::{Body, Document, Found, Kind, Node, RemarkKind, Value};
+
+/// Keys of `/varz` that a configuration does not have.
+const VARZ: [&str; 18] = [
+    "server_id",
+    "git_commit",
+    "go",
+    "proto",
+    "mem",
+    "cores",
+    "gomaxprocs",
+    "total_connections",
+    "slow_consumers",
+    "remotes",
+    "http_req_stats",
+    "config_load_time",
+    "config_digest",
+    "slow_consumer_stats",
+    "stale_connections",
+    "stalled_clients",
+    "stale_connection_stats",
+    "http_host",
+];
+
+/// Keys that hardly any other program uses.
+const TELLING: [&str; 22] = [
+    "server_id",
+    "slow_consumers",
+    "slow_consumer_stats",
+    "http_req_stats",
+    "config_load_time",
+    "in_msgs",
+    "meta_cluster",
+    "ha_assets",
+    "reserved_storage",
+    "raft_group",
+    "stream_detail",
+    "consumer_detail",
+    "account_details",
+    "first_seq",
+    "last_seq",
+    "consumer_count",
+    "ack_floor",
+    "num_ack_pending",
+    "num_redelivered",
+    "num_pending",
+    "consumer_seq",
+    "statsz",
+];
+
+pub(super) fn looks_like_nats(fields: &Fields<'_>) -> bool {
+    let has_id = fields.text("server_id").is_some_and(|id| id.len() == 56 && id.starts_with('N'));
+    has_id
+        || fields.count(&TELLING) > usize::from(fields.has(&["server_id"]))
+        || fields.has(&["server_id", "now"])
+        || fields.has(&["server_id", "server_name"])
+        || fields.inner("server").has(&["id", "ver"])
+        || fields.inner("state").has(&["first_seq"])
+        || fields.inner("cluster").has_any(&["raft_group", "leader"])
+        || fields.has(&["leader", "replicas"])
+}
+
+/// The endpoint of a reply of which only some keys are there.
+pub(super) fn endpoint(fields: &Fields<'_>, is_headless: bool) -> Option<Endpoint> {
+    let usage = ["memory", "storage", "reserved_memory", "reserved_storage", "ha_assets"];
+    let jetstream = fields.inner("jetstream");
+    Some(
+        if fields.has_any(&["active_accounts", "active_servers"])
+            && fields.has_any(&["sent", "cores", "jetstream"])
+        {
+            Endpoint::STATSZ
+        } else if fields.has_any(&["meta_cluster", "account_details"])
+        || (fields.has(&["server_id"]) && fields.inner("config").has_any(&["max_storage", "max_memory"]))
+        // The end of an item of `account_details` has these keys too.
+        || (fields.count(&usage) >= 3 && !fields.has_any(&["name", "stream_detail"]) && (!is_headless || fields.has(&["server_id"])))
+        {
+            Endpoint::JSZ
+        } else if fields.first_of("connections").has(&["cid"])
+            || fields.has(&["server_id", "num_connections"])
+        {
+            reply::connections(fields)
+        } else if fields.first_of("routes").has(&["remote_id"])
+            || fields.has(&["server_id", "num_routes"])
+        {
+            Endpoint::ROUTEZ
+        } else if fields.has_any(&["outbound_gateways", "inbound_gateways"]) {
+            Endpoint::GATEWAYZ
+        } else if fields.first_of("leafs").has(&["account", "rtt"]) {
+            Endpoint::LEAFZ
+        } else if fields.has(&["server_id", "num_subscriptions"]) {
+            Endpoint::SUBSZ
+        } else if is_jetstream(&jetstream)
+            || (fields.count(&VARZ) >= 2 && fields.count(&TELLING) >= 1 && !fields.has(&["acc"]))
+            || fields.has(&["server_id", "server_name", "version"])
+            || (fields.has(&["server_name"])
+                && fields.has_any(&["slow_consumers", "in_msgs", "total_connections"]))
+        {
+            Endpoint::VARZ
+        } else {
+            return None;
+        },
+    )
+}
+
+/// Whether these are the fields of `jetstream` in `/varz`.
+fn is_jetstream(fields: &Fields<'_>) -> bool {
+    fields.inner("stats").has_any(&["reserved_storage", "ha_assets", "storage"])
+        || fields.inner("meta").has_any(&["cluster_size", "leader"])
+        || fields.inner("config").has(&["max_memory", "max_storage"])
+}
+
+/// The field of a reply that an object is the end of.
+pub(in crate::pasted) fn field_of(node: &Node) -> Option<&'static str> {
+    let fields = View::Tree(node).fields();
+    if fields.has(&["seq", "time"]) {
+        Some("server")
+    } else {
+        (is_jetstream(&fields) && !fields.has(&["server_id"])).then_some("jetstream")
+    }
+}
+
+pub(super) fn read(
+    view: View<'_>,
+    fields: &Fields<'_>,
+    context: Context,
+    found: &mut Found,
+) -> Option<Outcome> {
+    if !context.is_expected {
+        return None;
+    }
+    if fields.has(&["server_id", "max_payload"])
+        && !view.is_open()
+        && !fields.has_any(&["ping_interval", "now", "mem"])
+        && fields.has(&["proto"])
+    {
+        let text = "This is the `INFO` that a server sends to clients. `/varz` on its monitoring port shows its state.";
+        return Some(note(view, text, found));
+    }
+    let is_outermost = context.depth == 0;
+    let is_whole_item = is_outermost && !context.is_headless;
+    let (endpoint, place) = match endpoint(fields, context.is_headless) {
+        Some(endpoint) => (endpoint, None),
+        None if is_outermost && is_jetstream(fields) => (Endpoint::VARZ, Some("jetstream")),
+        None if is_whole_item
+            && fields.has(&["name", "cluster_size"])
+            && fields.has_any(&["leader", "peer", "replicas", "pending"]) =>
+        {
+            (Endpoint::JSZ, Some("meta_cluster"))
+        }
+        None if is_whole_item && fields.has(&["cid", "ip", "port"]) => {
+            let endpoint =
+                if fields.has(&["stop"]) { Endpoint::CONNZ_CLOSED } else { Endpoint::CONNZ };
+            return Some(item(view.tree()?, endpoint, "connections", found));
+        }
+        None if is_whole_item && fields.has(&["rid", "remote_id"]) => {
+            return Some(item(view.tree()?, Endpoint::ROUTEZ, "routes", found));
+        }
+        None => return None,
+    };
+    let mut tree = view.tree()?;
+    if let Some(place) = place {
+        let mut reply = Node::object(tree.line, true);
+        reply.set(place, tree);
+        tree = reply;
+    } else if let Value::Object { open, .. } = &mut tree.value {
+        *open = true;
+    }
+    // The scanner has more to say about JSON that is damaged.
+    Some(part(tree, endpoint, !view.is_open(), found))
+}
+
+fn part(tree: Node, endpoint: Endpoint, with_remark: bool, found: &mut Found) -> Outcome {
+    let source = reply::source(&endpoint, false);
+    if with_remark {
+        let text = format!(
+            "This is only a part of `{source}`; the fields that are not shown are unknown."
+        );
+        found.remark(RemarkKind::Partial, tree.line, text);
+    }
+    found.document(Document::of_tree(Kind::Reply(endpoint), source, tree));
+    Outcome::Read
+}
+
+/// Adds an item of a list to the open reply that holds the items before it, or to a new one.
+fn item(node: Node, endpoint: Endpoint, list: &str, found: &mut Found) -> Outcome {
+    if let Some(Document { kind: Kind::Reply(last), body: Body::Tree(reply), .. }) =
+        found.reading.documents.last_mut()
+        && *last == endpoint
+        && reply.fields().len() == 1
+        && let Some(Node { value: Value::List { items, open: true }, .. }) = reply.get_mut(list)
+    {
+        items.push(node);
+        return Outcome::Read;
+    }
+    let mut reply = Node::object(node.line, true);
+    reply.set(list, Node::list(node.line, vec![node], true));
+    part(reply, endpoint, true, found)
+}

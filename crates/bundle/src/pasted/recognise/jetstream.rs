@@ -1,0 +1,174 @@
+//! Recognises responses of the JetStream API, and streams, consumers and accounts wherever they stand.
+
+use super::{Context, Outcome, account, add, error, note};
+use crate::pasted::json::{Fields, View};
+use crate::pasted::{Found, Kind, RemarkKind};
+
+const API: &str = "io.nats.jetstream.api.v1.";
+
+/// The subjects of the requests, by the type of their response.
+const SUBJECTS: [(&str, &str); 10] = [
+    ("account_info_response", "$JS.API.INFO"),
+    ("stream_info_response", "$JS.API.STREAM.INFO"),
+    ("stream_create_response", "$JS.API.STREAM.CREATE"),
+    ("stream_update_response", "$JS.API.STREAM.UPDATE"),
+    ("stream_list_response", "$JS.API.STREAM.LIST"),
+    ("stream_names_response", "$JS.API.STREAM.NAMES"),
+    ("consumer_info_response", "$JS.API.CONSUMER.INFO"),
+    ("consumer_create_response", "$JS.API.CONSUMER.CREATE"),
+    ("consumer_list_response", "$JS.API.CONSUMER.LIST"),
+    ("consumer_names_response", "$JS.API.CONSUMER.NAMES"),
+];
+
+const STREAM_STATE: &str = "`nats stream info STREAM --json` shows the state of a stream.";
+const CONSUMER_STATE: &str =
+    "`nats consumer info STREAM CONSUMER --json` shows the state of a consumer.";
+
+pub(super) fn read(
+    view: View<'_>,
+    fields: &Fields<'_>,
+    context: Context,
+    found: &mut Found,
+) -> Option<Outcome> {
+    let kind = fields.text("type");
+    let response = kind.as_deref().and_then(|kind| kind.strip_prefix(API));
+    let subject =
+        SUBJECTS.iter().find(|(known, _)| Some(*known) == response).map(|(_, subject)| *subject);
+    if response.is_some() || fields.inner("error").has(&["err_code"]) {
+        let who = subject
+            .map_or_else(|| "The JetStream API".to_owned(), |subject| format!("`{subject}`"));
+        if let Some(outcome) = error(fields, &who, found) {
+            return Some(outcome);
+        }
+    }
+    if subject == Some("$JS.API.INFO") || account::is_info(fields) {
+        return account::info(view, found);
+    }
+    if response.is_some() || fields.has(&["total", "offset", "limit"]) {
+        for (key, kind, state) in
+            [("streams", Kind::Stream, STREAM_STATE), ("consumers", Kind::Consumer, CONSUMER_STATE)]
+        {
+            let is_listed = response.is_some() || asset(&fields.first_of(key)).is_some();
+            if fields.has(&[key]) && is_listed {
+                let source = subject.unwrap_or(if kind == Kind::Stream {
+                    "$JS.API.STREAM.LIST"
+                } else {
+                    "$JS.API.CONSUMER.LIST"
+                });
+                return Some(list(view, fields, (key, source, state), found));
+            }
+        }
+    }
+    if let Some((kind, source)) = asset(fields) {
+        return Some(add(kind, subject.unwrap_or(source), view, found));
+    }
+    if kind.is_some_and(|kind| kind.starts_with("io.nats.") && !kind.starts_with("io.nats.micro."))
+    {
+        let text = "This is a NATS advisory or API response that no check reads.";
+        return Some(if view.is_open() { Outcome::Unusable } else { note(view, text, found) });
+    }
+    (context.depth == 0 && !context.is_headless).then(|| configuration(view, fields, found))?
+}
+
+/// The kind of a stream, a consumer or an account that has a name and something to judge.
+fn asset(fields: &Fields<'_>) -> Option<(Kind, &'static str)> {
+    if !fields.has_any(&["name", "config"]) {
+        return None;
+    }
+    let (config, has_name) = (fields.inner("config"), fields.text("name").is_some());
+    let is_named = has_name || config.text("name").is_some();
+    let cluster = fields.inner("cluster");
+    let group = cluster.text("raft_group").unwrap_or_default();
+    let progress = ["delivered", "ack_floor", "num_ack_pending", "num_pending", "num_redelivered"];
+    let is_live = fields.has_any(&["created", "cluster"]);
+    if fields.count(&progress) >= 2
+        || (is_live && config.has(&["ack_policy"]))
+        || group.starts_with("C-")
+        || (fields.has(&["stream_name", "created"]) && has_name)
+    {
+        return (is_named || config.has(&["durable_name"]))
+            .then_some((Kind::Consumer, "consumer info"));
+    }
+    if fields.inner("state").count(&[
+        "messages",
+        "bytes",
+        "first_seq",
+        "last_seq",
+        "consumer_count",
+    ]) >= 2
+        || (is_live && config.has(&["retention"]))
+        || group.starts_with("S-")
+        || (has_name && cluster.has(&["leader", "replicas"]))
+    {
+        return is_named
+            .then_some((Kind::Stream, if has_name { "stream_detail" } else { "stream info" }));
+    }
+    let is_account = fields.has(&["stream_detail"])
+        || fields.has(&["id", "memory", "storage"])
+            && fields.has_any(&["api", "reserved_storage", "reserved_memory"]);
+    (has_name && is_account).then_some((Kind::Account, "account_details"))
+}
+
+/// Reads a page of streams, of consumers or of their names.
+fn list(
+    view: View<'_>,
+    fields: &Fields<'_>,
+    (key, source, state): (&str, &'static str, &str),
+    found: &mut Found,
+) -> Outcome {
+    let (mut items, mut outcome) = (0, Outcome::Unusable);
+    if let Some(list) = fields.get(key) {
+        list.all_items(|item| {
+            items += 1;
+            if let Some((kind, _)) = asset(&item.fields()) {
+                outcome = add(kind, source, item, found);
+            }
+            !found.is_full()
+        });
+    }
+    let mut partial = |text| found.remark(RemarkKind::Partial, view.line(), text);
+    let total = fields.get("total").and_then(View::count).unwrap_or(0);
+    if outcome == Outcome::Read && total > items && !view.is_open() {
+        partial(format!("This page of `{source}` has {items} of {total} {key}."));
+    }
+    let mut missing = Vec::new();
+    fields.get("missing").map(|names| {
+        names.all_items(|name| {
+            missing.extend(name.text().map(|name| format!("`{}`", super::shortened(&name))));
+            true
+        })
+    });
+    if !missing.is_empty() {
+        let count = missing.len();
+        missing.truncate(10);
+        let text = format!(
+            "`{source}` reports {count} of the {key} as missing, because no server answered for them: {}.",
+            missing.join(", ")
+        );
+        found.remark(RemarkKind::Trouble, view.line(), text);
+        return outcome.max(Outcome::Named);
+    }
+    if outcome == Outcome::Read || view.is_open() {
+        return outcome;
+    }
+    let what = if items == 0 { "is empty" } else { "has only names" };
+    note(view, &format!("The list of {key} {what}. {state}"), found)
+}
+
+fn configuration(view: View<'_>, fields: &Fields<'_>, found: &mut Found) -> Option<Outcome> {
+    let config = fields.inner("config");
+    let config = if fields.0.len() == 1 && !config.0.is_empty() { &config } else { fields };
+    let (what, state) = if config.has(&["retention"])
+        && config.has_any(&["subjects", "num_replicas", "max_msgs", "max_consumers"])
+    {
+        ("stream", STREAM_STATE)
+    } else if config.has(&["ack_policy"]) && config.has_any(&["deliver_policy", "durable_name"]) {
+        ("consumer", CONSUMER_STATE)
+    } else {
+        return None;
+    };
+    if view.is_open() {
+        return Some(Outcome::Unusable);
+    }
+    Some(note(view, &format!("This is only the configuration of a {what}. {state}"), found))
+}

@@ -1,0 +1,179 @@
+//! Error messages of the tool and of the JetStream API, and what they mean.
+
+use std::sync::LazyLock;
+
+use memchr::memmem::Finder;
+
+use super::lines::Line;
+use super::output::{Output, quoted};
+use crate::pasted::RemarkKind;
+
+const REPORT: &str = "`nats server report jetstream`";
+const ACCOUNT: &str = "`nats account info`";
+
+/// Codes of the JetStream API: what each means, and which command shows more.
+const CODES: &[(u16, &str, &str)] = &[
+    (10002, "The account has reached a JetStream limit on storage or memory", ACCOUNT),
+    (
+        10005,
+        "Too few servers are online, have the placement tags or have room for the replicas",
+        REPORT,
+    ),
+    (
+        10008,
+        "JetStream has no meta leader, or the stream or consumer has no leader, usually for lack of a quorum",
+        REPORT,
+    ),
+    (
+        10014,
+        "The stream has no such consumer; an ephemeral one is removed when it is inactive",
+        "`nats consumer report`",
+    ),
+    (
+        10023,
+        "No server has the storage or memory left for the request, or too few servers are online",
+        REPORT,
+    ),
+    (
+        10026,
+        "The stream or the account has reached its `max_consumers`",
+        "`nats stream info` or `nats account info`",
+    ),
+    (10027, "The account has reached its `max_streams`", ACCOUNT),
+    (
+        10028,
+        "The memory that streams use or reserve would exceed the limit of the server or the account",
+        BOTH,
+    ),
+    (10039, "JetStream is not enabled for the account of this user", ACCOUNT),
+    (
+        10047,
+        "The storage that streams use or reserve would exceed the limit of the server or the account",
+        BOTH,
+    ),
+    (10059, "The account has no such stream in this JetStream domain", "`nats stream report`"),
+    (
+        10076,
+        "JetStream is not enabled on the server, or it was disabled after a storage error",
+        "`nats server list`",
+    ),
+    (
+        10077,
+        "The stream refused the message, usually because it is at a limit and discards new ones",
+        "`nats stream info`",
+    ),
+    (10118, "The stream is offline: none of the servers that hold it is available", REPORT),
+];
+
+const BOTH: &str = "`nats server info` or `nats account info`";
+
+const NO_ANSWER: &str = "No reply came in time, as when a stream or the meta group has no leader, a server is \
+                         overloaded, or permissions deny the request";
+
+/// Parts of messages without a code, in lower case.
+const PHRASES: &[(&str, &str, &str)] = &[
+    (
+        "system privileges",
+        "The command needs a user of the system account",
+        "`nats account info`, which names the account,",
+    ),
+    (
+        "no responders",
+        "Nothing subscribes to the subject: the service is down, or JetStream is not available to the account",
+        ACCOUNT,
+    ),
+    ("deadline exceeded", NO_ANSWER, REPORT),
+    ("no response from jetstream", NO_ANSWER, REPORT),
+    ("nats: timeout", NO_ANSWER, REPORT),
+    (
+        "no servers available",
+        "The tool could not connect to any server",
+        "`/healthz` on the monitoring port",
+    ),
+    ("authorization violation", "The server rejected the credentials", "The log of the server"),
+];
+
+/// What the tool prints without `nats: error:` before it.
+const OPENINGS: [&str; 3] = [
+    "Could not obtain account information:",
+    "Could not obtain consumer state for",
+    "No response from JetStream server",
+];
+
+/// One of these tells an error with a code from a sentence that ends in a number.
+const ERROR_WORDS: [&str; 12] = [
+    "error",
+    "fail",
+    "could not",
+    "unavailable",
+    "insufficient",
+    "exceed",
+    "reached",
+    "not found",
+    "not enabled",
+    "offline",
+    "no suitable",
+    "already in use",
+];
+
+const LOG_LEVELS: [&str; 6] = ["[INF]", "[WRN]", "[ERR]", "[DBG]", "[TRC]", "[FTL]"];
+
+static ERROR: LazyLock<Finder<'static>> = LazyLock::new(|| Finder::new(" error: "));
+
+/// The JetStream code that ends a message, or that the Go client prints as `err_code=10008`.
+fn code(text: &str, has_client_form: bool) -> Option<u16> {
+    let digits = match text.trim_end_matches('.').strip_suffix(')') {
+        Some(rest) => rest.get(rest.len().checked_sub(6)?..)?.strip_prefix('(')?,
+        None if has_client_form => text.split_once("err_code=")?.1.get(..5)?,
+        None => return None,
+    };
+    digits.parse().ok().filter(|code| (10_002..10_400).contains(code))
+}
+
+/// The error message in a line, without what a log or a prompt puts before it.
+fn message(text: &str) -> Option<&str> {
+    let of_tool = ERROR.find_iter(text.as_bytes()).find_map(|at| {
+        let name = ["nats:", "nats.exe:", "nats: API"]
+            .into_iter()
+            .find(|name| text[..at].ends_with(name))?;
+        Some(&text[at - name.len()..])
+    });
+    // The tool logs some errors after the time of day.
+    let after_time = text.get(9..).filter(|_| text.as_bytes()[2] == b':').unwrap_or(text);
+    let message = of_tool
+        .or_else(|| OPENINGS.iter().any(|o| after_time.starts_with(o)).then_some(after_time));
+    let message = message.or_else(|| {
+        code(text, false)?;
+        let lower = text.to_ascii_lowercase();
+        ERROR_WORDS.iter().any(|word| lower.contains(word)).then_some(after_time)
+    })?;
+    (!LOG_LEVELS.iter().any(|level| text.contains(level))).then_some(message)
+}
+
+pub(super) fn is_error(text: &str) -> bool {
+    message(text).is_some()
+}
+
+/// Adds a remark if a line is an error, and returns whether it is one.
+pub(super) fn read(line: Line<'_>, out: &mut Output) -> bool {
+    let Some(message) = message(line.text) else { return false };
+    let message = message.trim_end_matches(['`', '.']);
+    let lower = message.to_ascii_lowercase();
+    let code = code(message, true);
+    let by_code = CODES.iter().find(|known| Some(known.0) == code).map(|known| (known.1, known.2));
+    let by_phrase =
+        || PHRASES.iter().find(|known| lower.contains(known.0)).map(|known| (known.1, known.2));
+    let quote = quoted(message);
+    let text = match (by_code.or_else(by_phrase), code) {
+        (Some((meaning, more)), Some(code)) if quote.ends_with('…') => {
+            format!("\"{quote}\" ({code}). {meaning}. {more} shows more.")
+        }
+        (Some((meaning, more)), _) => format!("\"{quote}\". {meaning}. {more} shows more."),
+        (None, Some(code)) => {
+            format!("\"{quote}\". `nats errors lookup {code}` explains the code.")
+        }
+        (None, None) => format!("The command failed with \"{quote}\"."),
+    };
+    out.remark(RemarkKind::Trouble, line.number, text);
+    true
+}

@@ -68,7 +68,7 @@ const CHECKS: [(&str, Kind, &str); 7] = [
     ("not_applicable", Kind::Unsigned, "Subjects to which the check does not apply."),
 ];
 
-const EPOCHS: [(&str, Kind, &str); 7] = [
+const EPOCHS: [(&str, Kind, &str); 8] = [
     SYSTEM,
     ("epoch", Kind::Text, "UUID of the epoch."),
     ("time", Kind::Time, "Its start."),
@@ -76,6 +76,11 @@ const EPOCHS: [(&str, Kind, &str); 7] = [
     ("collector", Kind::Text, "Id of the collector."),
     ("complete", Kind::Flag, "Whether it is whole, and every request got all answers."),
     ("digest", Kind::Text, "Digest of what was recorded."),
+    (
+        "time_unknown",
+        Kind::Flag,
+        "Whether the input has no time. All times then count from 1970-01-01.",
+    ),
 ];
 
 const PROBLEMS: [(&str, Kind, &str); 5] = [
@@ -135,6 +140,7 @@ impl Judged {
                         Value::text(&epoch.collector),
                         Value::Flag(epoch.complete),
                         Value::text(&epoch.digest),
+                        Value::Flag(epoch.time_unknown),
                     ]
                 };
                 system.epochs.iter().map(row).collect()

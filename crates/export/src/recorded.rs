@@ -126,6 +126,7 @@ const fn type_of(column: &Declared) -> Kind {
 fn value(column: &Declared, cell: &Cell, version: Option<&str>) -> Value {
     match (column.of, cell) {
         (_, Cell::Absent) if !column.is_reported_by(version) => Value::Null,
+        (_, Cell::Other) => Value::Null,
         (Type::Presence, cell) => Value::Flag(*cell == Cell::Block),
         (_, Cell::Absent) if column.absent == Absent::Zero => zero(column.of),
         (Type::Flag, Cell::Flag(flag)) => Value::Flag(*flag),
@@ -175,7 +176,9 @@ impl<'a> Reader<'a> {
     pub(crate) fn new(epoch: &'a Epoch, joins: &'a JoinCache, system: &str) -> Self {
         // The reply that says the most of a server has its name.
         let mut servers: BTreeMap<&str, &ServerIdentity> = BTreeMap::new();
-        for server in epoch.sightings.iter().map(|sighting| &*sighting.server) {
+        let of_streams =
+            epoch.jsz.iter().filter(|record| record.from_api).map(|record| &*record.server);
+        for server in epoch.sightings.iter().map(|sighting| &*sighting.server).chain(of_streams) {
             let known = servers.entry(&server.id).or_insert(server);
             if known.version.is_none() {
                 *known = server;

@@ -32,6 +32,9 @@ pub const SERVER_ENDPOINTS: &[Endpoint] = &[
     Endpoint::LEAFZ,
 ];
 
+/// Stands for the name of a cluster that has none.
+const UNNAMED_CLUSTER: SmolStr = SmolStr::new_static("(unnamed)");
+
 /// Everything one epoch says about servers.
 #[derive(Debug)]
 pub struct Census {
@@ -354,6 +357,10 @@ fn add_details(servers: &mut Servers, tables: &Tables<'_>, by_peers: &BTreeMap<S
         server.age_ms = server.age_ms.or_else(|| age(varz.now, varz.start));
         server.connections = server.connections.or(varz.connections);
         server.remotes = server.remotes.or(varz.remotes);
+        // Before 2.2 a cluster has no name.
+        if varz.remotes.is_some_and(|remotes| remotes > 0) {
+            server.cluster.get_or_insert(UNNAMED_CLUSTER);
+        }
         if varz.jetstream {
             server.jetstream = Some(true);
         }

@@ -24,6 +24,7 @@ mod tar;
 mod zip;
 
 use std::io;
+use std::sync::Arc;
 
 use nats_hindsight_snapshot::format::source::read_up_to;
 use nats_hindsight_snapshot::format::{Limits, ReadAt};
@@ -33,7 +34,8 @@ pub use contents::{Container, Kind};
 pub use entry::{Entry, Refusal};
 pub use reader::Reader;
 
-use listing::Listing;
+use entry::Location;
+use listing::{Listing, NewEntry};
 
 #[doc(hidden)]
 pub use crate::renamed::container::*;
@@ -57,5 +59,29 @@ impl Container {
         }
         let Some(salvaged) = zip::list(source, size, &mut listing)? else { return Ok(None) };
         Ok(Some(listing.finish(Kind::Zip, salvaged, None)))
+    }
+
+    /// A container of files that are in memory: their names and lengths, and their bytes one after the other.
+    #[doc(hidden)]
+    pub fn of_files(files: &[(&str, usize)], bytes: Arc<[u8]>, limits: &Limits) -> Self {
+        let (mut listing, mut offset) = (Listing::new(limits, bytes.len() as u64), 0);
+        for (name, length) in files {
+            let (name, length, location) =
+                (name.as_bytes(), *length as u64, Location::Data(offset));
+            let entry = NewEntry {
+                name,
+                length,
+                stored: length,
+                crc: None,
+                location,
+                deflated: false,
+                refused: None,
+            };
+            if listing.add(&entry).is_break() {
+                break;
+            }
+            offset += length;
+        }
+        Self { held: Some(bytes), ..listing.finish(Kind::Tar, false, None) }
     }
 }

@@ -65,6 +65,11 @@ impl Gather {
         }
         found
     }
+
+    /// Whether an entry of the container is a part of this run.
+    pub fn holds(&self, entry: &str) -> bool {
+        path::root_of_entry(&path::with_slashes(entry)) == Some(&self.root)
+    }
 }
 
 /// Every folder with a run in it, and the number of entries in folders above the limit.

@@ -13,7 +13,7 @@ use crate::epoch::{
     ConnectionRecord, ConnzPage, Epoch, GLOBAL_ACCOUNT, InstanceReply, Malformed, ServerIdentity,
     ServiceRecord, Sighting,
 };
-use crate::intake::StreamCopies;
+use crate::intake::{FROM_API, StreamCopies};
 use crate::rows::tables::{Account, stream};
 use crate::rows::{ReplyRows, Scope};
 
@@ -139,9 +139,9 @@ impl<'a> Store<'a> {
                 rtt_us: Some(line.rtt_us).filter(|rtt| *rtt != UNTIMED),
             });
         }
-        // An archive has files with one stream each, which do not describe a server.
-        if let Some((table, data)) = reply.rows.as_ref().filter(|_| !filed && !server.id.is_empty())
-        {
+        // An archive has files with one stream each, which repeat JSZ. Streams from the JetStream API do not.
+        let has_rows = (!filed || line.subject == FROM_API) && !server.id.is_empty();
+        if let Some((table, data)) = reply.rows.as_ref().filter(|_| has_rows) {
             self.epoch.rows.push(ReplyRows {
                 server: server.id.clone(),
                 bare: server.bare,

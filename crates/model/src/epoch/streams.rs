@@ -22,6 +22,8 @@ pub struct JszRecord {
     pub arrival_us: u64,
     /// How many streams it has.
     pub streams: u64,
+    /// Whether its streams are from the JetStream API, which does not show that they are all.
+    pub from_api: bool,
     /// The rows of the reply.
     pub(crate) rows: Arc<RowData>,
 }

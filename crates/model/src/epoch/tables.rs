@@ -1,5 +1,6 @@
 //! The part of an epoch that a check declared.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use jiff::Timestamp;
@@ -13,7 +14,7 @@ use super::{
 };
 use crate::expected::Header;
 use crate::rows::tables::connection::open;
-use crate::rows::tables::{Connection, Server};
+use crate::rows::tables::{Connection, JetStream, Server, jetstream};
 use crate::rows::{AnyTable, Row, Scope, Table, TableKind};
 
 /// A reply as a row, and who sent it.
@@ -124,6 +125,18 @@ impl<'a> Tables<'a> {
     /// The streams in JSZ, if declared.
     pub fn jsz(&self) -> &'a [Arc<JszRecord>] {
         self.table(&Endpoint::JSZ, &self.epoch.jsz)
+    }
+
+    /// Ids of the servers whose JSZ does not list their streams, as `/jsz` does not without `streams=true`.
+    pub fn servers_without_streams(&self) -> BTreeSet<&'a str> {
+        let listing = self.jsz().iter().filter(|record| record.streams > 0 && !record.from_api);
+        let listing: BTreeSet<&str> = listing.map(|record| record.server.id.as_str()).collect();
+        let has_none = |row: &Row<'_, JetStream>| {
+            row.get(jetstream::STREAMS).is_ok_and(|count| count == 0)
+                || row.get(jetstream::DISABLED).is_ok_and(|off| off)
+        };
+        let others = self.rows().filter(|(id, _, row)| !listing.contains(id) && !has_none(row));
+        others.map(|(id, _, _)| id).collect()
     }
 
     /// How many streams servers report, if they are too many and JSZ is declared.

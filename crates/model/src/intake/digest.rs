@@ -3,6 +3,7 @@
 //! Digests tell several inputs apart, so opening waits for them. That of a single archive is needed only for
 //! the report, and is computed on an extra thread while the archive is judged.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::panic::resume_unwind;
 use std::sync::{Arc, LazyLock};
@@ -12,7 +13,7 @@ use nats_hindsight_snapshot::Digest;
 use nats_hindsight_snapshot::format::ReadAt;
 use nats_hindsight_snapshot::format::source::read_up_to;
 
-use super::input::{Input, InputSource};
+use super::input::{Input, InputSource, Outcome};
 use crate::order::Order as _;
 
 /// Bytes that are hashed at a time. They should stay in the cache of the processor.
@@ -23,12 +24,6 @@ const CHUNK: usize = 128 << 10;
 pub(super) enum InputDigest {
     Known(String),
     Begun(JoinHandle<io::Result<String>>),
-}
-
-impl Default for InputDigest {
-    fn default() -> Self {
-        Self::Known(String::new())
-    }
 }
 
 impl InputDigest {
@@ -49,28 +44,49 @@ impl InputDigest {
 #[derive(Debug)]
 pub(super) struct ListedInput {
     pub(super) path: String,
-    pub(super) digest: InputDigest,
+    /// `None` if its bytes were not read.
+    pub(super) digest: Option<InputDigest>,
     pub(super) kind: &'static str,
     pub(super) bytes: u64,
+    pub(super) outcome: Outcome,
+    /// Position of the archive that it is in.
+    pub(super) within: Option<usize>,
 }
 
 /// Inputs, by digest and path. The first look at them waits for their digests.
 pub type Inputs = LazyLock<Vec<Input>, Box<dyn FnOnce() -> Vec<Input> + Send>>;
 
+/// `listed` has each input after the archive that it is in.
 pub(super) fn inputs(listed: Vec<ListedInput>) -> Inputs {
-    let input = |ListedInput { path, digest, kind, bytes }| {
-        // Pages that could not be read have problems of their own.
-        let digest = digest.wait().unwrap_or_else(|error| format!("unknown: {error}"));
-        Input { path, digest, kind, bytes }
-    };
-    LazyLock::new(Box::new(move || {
-        let mut inputs: Vec<Input> = listed.into_iter().map(input).collect();
+    let sorted = |mut inputs: Vec<Input>| {
         inputs.order_by(|a, b| (&a.digest, &a.path).cmp(&(&b.digest, &b.path)));
         inputs
+    };
+    LazyLock::new(Box::new(move || {
+        let mut inside: BTreeMap<Option<usize>, Vec<Input>> = BTreeMap::new();
+        for (at, listed) in listed.into_iter().enumerate().rev() {
+            let ListedInput { path, digest, kind, bytes, outcome, within } = listed;
+            let digest = match digest.map(InputDigest::wait) {
+                Some(Ok(digest)) => digest,
+                // Pages that could not be read have problems of their own.
+                Some(Err(error)) => format!("unknown: {error}"),
+                None => "unknown: not read".to_owned(),
+            };
+            let entries = sorted(inside.remove(&Some(at)).unwrap_or_default());
+            inside.entry(within).or_default().push(Input {
+                path,
+                digest,
+                kind,
+                bytes,
+                outcome,
+                entries,
+            });
+        }
+        sorted(inside.remove(&None).unwrap_or_default())
     }))
 }
 
-fn digest(source: &dyn ReadAt) -> io::Result<String> {
+pub(super) fn digest(source: &dyn ReadAt) -> io::Result<String> {
     let (mut hasher, mut chunk, mut at) = (Digest::default(), Vec::new(), 0_u64);
     loop {
         read_up_to(source, at, CHUNK, &mut chunk)?;

@@ -12,6 +12,7 @@ use nats_hindsight_snapshot::lines::{EndLine, EpochLine};
 use super::lines::{Decode, ReadLine};
 use super::origin::{EpochReader, Origin};
 use super::problem::Problem;
+use super::saved::{Locator, Saved};
 use super::snapshot::FrameRef;
 
 /// One epoch that is not read yet.
@@ -41,6 +42,7 @@ pub struct EpochIndex {
     pub problems: Vec<Problem>,
     pub(super) origin: Origin,
     pub(super) limits: Arc<Limits>,
+    pub(super) bounds: Option<Box<[Self; 2]>>,
 }
 
 impl EpochIndex {
@@ -62,6 +64,33 @@ impl EpochIndex {
     /// Whether it is from an archive or from saved replies, and not from a snapshot.
     pub fn is_archive(&self) -> bool {
         matches!(self.origin, Origin::Archive(_))
+    }
+
+    /// Whether it is made of saved replies or of output of the `nats` tool.
+    pub fn is_saved(&self) -> bool {
+        self.saved().is_some()
+    }
+
+    /// Whether nothing says when it was recorded. Its start is then [`UNKNOWN_TIME`](super::UNKNOWN_TIME).
+    pub fn is_time_unknown(&self) -> bool {
+        self.saved().is_some_and(|saved| saved.is_time_unknown)
+    }
+
+    /// If it has rounded numbers: the same epoch with the least and with the greatest usage that they allow.
+    pub fn bounds(&self) -> Option<&[Self; 2]> {
+        self.bounds.as_deref()
+    }
+
+    /// Finds the file and line of its values, if it is made of saved documents.
+    pub fn locator(&self) -> Option<Locator<'_>> {
+        self.saved().map(Saved::locator)
+    }
+
+    fn saved(&self) -> Option<&Saved> {
+        match &self.origin {
+            Origin::Archive(epoch) => epoch.saved.as_ref(),
+            Origin::Snapshot(_) => None,
+        }
     }
 
     /// Whether the collector was stopped before the end of this epoch, once it is decoded. After a

@@ -6,29 +6,32 @@
 //!             files)      each input)     together)     a caller asks for it)
 //! ```
 //!
-//! An epoch is stored in a `snapshot` or in an `archive`; `origin` is what the two have in
-//! common. Opening unpacks nothing but headers and ends. Files are opened only while they are read.
+//! `kinds` has the table that decides what a file is. An epoch is stored in a `snapshot` or in an `archive`;
+//! `origin` is what the two have in common. Documents that people `saved` become the pages of an archive in memory.
+//! Opening a snapshot unpacks nothing but headers and ends. Files are opened only while they are read.
 //! An input that can be read only once (standard input, a pipe) stays in memory, still compressed.
 
 mod archive;
 mod budget;
-mod detect;
 mod digest;
 mod discover;
 mod epochs;
 mod error;
-mod foreign;
 mod index;
 mod input;
+mod kinds;
 mod lines;
+mod names;
 mod open;
 mod origin;
 mod parallel;
 mod problem;
+mod saved;
 mod snapshot;
 mod source;
 #[cfg(test)]
 mod tests;
+mod unpacked;
 
 use std::ops::ControlFlow;
 
@@ -40,11 +43,13 @@ pub(crate) use archive::GATHERER;
 pub use digest::Inputs;
 pub use error::IntakeError;
 pub use index::EpochIndex;
-pub use input::Input;
+pub use input::{FileState, Input, Outcome};
 pub(crate) use lines::StreamCopies;
 pub use lines::{Decode, OnLine, ReadLine};
 pub use origin::EpochReader;
-pub use problem::Problem;
+pub use problem::{Problem, REPORTED_TROUBLE};
+pub(crate) use saved::FROM_API;
+pub use saved::{Locator, UNKNOWN_TIME};
 pub use snapshot::FrameRef;
 pub use source::Source;
 

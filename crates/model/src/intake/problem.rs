@@ -3,6 +3,9 @@
 use schemars::JsonSchema;
 use serde::Serialize;
 
+/// Kind of the problem that an input itself reports trouble, such as an error of the JetStream API.
+pub const REPORTED_TROUBLE: &str = "reported_trouble";
+
 /// A part of an input that could not be used, or that contradicts another part.
 ///
 /// Everything but `where_` depends on the recorded data alone, not on names or order of files.

@@ -35,7 +35,7 @@ pub(crate) use data::RowData;
 pub use duration::span;
 pub use labels::Labels;
 pub use layout::Layout;
-pub(crate) use read::{Quota, ReadReply};
+pub(crate) use read::{Quota, ReadReply, UNKNOWN_BLOCK};
 pub(crate) use row::ReplyRows;
 pub use row::{AnyTable, KeptRow, Missing, Row, Scope, entry, field};
 pub use since::Since;

@@ -24,6 +24,9 @@ const MAX_PEERS: usize = 64;
 /// With a name that stands twice, nobody knows which value the server meant.
 const TWICE: &str = "a field stands twice";
 
+/// Stands in place of an object that a saved document does not show. Its fields are then unknown, not zero.
+pub(crate) const UNKNOWN_BLOCK: &str = "?";
+
 /// Bytes of a reply for each slot and for each cell, as they are usual. Lists that grow are copied.
 const PER_SLOT: usize = 16;
 const PER_CELL: usize = 64;
@@ -134,7 +137,12 @@ impl<'a> Reader<'_, 'a> {
     #[inline(always)]
     #[expect(clippy::inline_always, reason = "a call takes longer than reading a known value")]
     fn value(&mut self, json: &mut Cursor<'a>, node: &Node, row: u32) -> Option<()> {
-        let is_block = matches!(json.peek()?, b'{' | b'[');
+        let first = json.peek()?;
+        let is_block = matches!(first, b'{' | b'[');
+        if first == b'"' && node.ways.is_some() {
+            json.skip()?;
+            return self.unknown(node, row);
+        }
         match node.cell {
             Some(wanted) if !is_block || wanted.of.shape() != Shape::Single => {
                 let (written, cell) = self.last[wanted.number];
@@ -143,6 +151,16 @@ impl<'a> Reader<'_, 'a> {
             }
             _ => self.block(json, node, row),
         }
+    }
+
+    /// Marks all columns in and below a place as unknown, because a text stands where an object should.
+    #[cold]
+    fn unknown(&mut self, node: &Node, row: u32) -> Option<()> {
+        if let Some(wanted) = node.cell {
+            let cell = self.add(Cell::Other)?;
+            self.set(row, wanted.slot, cell)?;
+        }
+        node.fields.iter().try_for_each(|(_, below)| self.unknown(below, row))
     }
 
     fn block(&mut self, json: &mut Cursor<'a>, node: &Node, row: u32) -> Option<()> {

@@ -104,7 +104,8 @@ fn name<'a>(report: StreamReport<'a>, accounts: &Accounts<'a>) -> Result<Name<'a
     let (Some(name), Some(account)) = (filled(row, stream::NAME), accounts.id(row)) else {
         return Err(Doubt::Nameless { server: report.server().clone() });
     };
-    match sender.record.filed.then(|| accounts.conflict(row)).flatten() {
+    match (sender.record.filed && !sender.record.from_api).then(|| accounts.conflict(row)).flatten()
+    {
         Some(Conflict::Reported(reported)) => {
             Err(Doubt::Misfiled { stream: name.clone(), account: account.clone(), reported })
         }

@@ -90,7 +90,9 @@ impl Servers {
         let server = &record.server;
         if !server.id.is_empty() {
             let known = self.known.get(&server.id);
-            let name = known.and_then(|known| known.name.as_ref());
+            // The leader that answered the JetStream API may be in no other reply.
+            let name = known
+                .map_or(server.name.as_ref().filter(|_| record.from_api), |it| it.name.as_ref());
             let cluster = known.unwrap_or(server).cluster.as_ref();
             let domain = known.map_or(&record.domain, |known| &known.domain).as_ref();
             let namesakes = name.map(|name| self.with_name(name, cluster)).unwrap_or_default();

@@ -10,6 +10,7 @@ use nats_hindsight_snapshot::format::{Body, Reply};
 use super::reply::{Content, ServerReply};
 use super::servers;
 use crate::epoch::JszRecord;
+use crate::intake::FROM_API;
 use crate::rows::tables::{JetStream, jetstream};
 use crate::rows::{Layout, Quota, Row};
 
@@ -30,6 +31,7 @@ pub(super) fn parse(
         server: Arc::clone(&reply.server),
         domain: domain.or_else(|| reply.server.domain.clone()),
         filed: line.filter().is_some(),
+        from_api: line.subject == FROM_API,
         arrival_us: line.arrival_us,
         streams: 0,
         rows: Arc::clone(rows),

@@ -43,6 +43,16 @@ pub(super) fn wrap(sender: &Sender, reply: &str) -> Vec<u8> {
     Json::envelope(sender, reply).text(reply).text("}").0
 }
 
+/// The envelope for a saved reply. Streams from the JetStream API have no other place for their domain.
+pub(in crate::intake) fn wrap_saved(sender: &Sender, field: &str, reply: &str) -> Vec<u8> {
+    let json = Json::named(sender, reply)
+        .field(r#","domain":"#, &sender.domain.as_ref().filter(|domain| !domain.is_empty()))
+        .field(r#","ver":"#, &sender.version)
+        .field(r#","time":"#, &sender.time)
+        .field(r#","jetstream":"#, &sender.jetstream);
+    json.field("},", &field).text(":").text(reply).text("}").0
+}
+
 /// A reply to ACCOUNTZ about one account. The servers were asked for the account in another way, and
 /// replied without what ACCOUNTZ has around it.
 pub(super) fn wrap_account(sender: &Sender, account: &str) -> Vec<u8> {

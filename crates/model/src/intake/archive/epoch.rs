@@ -18,6 +18,7 @@ use super::pages::Pages;
 use super::requests::count_outcomes;
 use crate::intake::input::InputSource;
 use crate::intake::problem::Problem;
+use crate::intake::saved::Saved;
 use crate::order::Order as _;
 
 /// The pages of one epoch, and how its requests went.
@@ -25,17 +26,19 @@ use crate::order::Order as _;
 pub(in crate::intake) struct ArchiveEpoch {
     pub(in crate::intake) input: Arc<InputSource>,
     /// `None` where pages are in memory.
-    pub(super) entries: Option<Entries>,
+    pub(in crate::intake) entries: Option<Entries>,
     pub(in crate::intake) pages: Pages,
     /// How the requests went, as far as the replies show it.
-    pub(super) captures: Vec<CaptureLine>,
+    pub(in crate::intake) captures: Vec<CaptureLine>,
     /// Servers with a reply in the archive.
     pub(in crate::intake) servers: usize,
+    /// What only saved documents have.
+    pub(in crate::intake) saved: Option<Saved>,
 }
 
 /// The entries of an archive that pages refer to.
 #[derive(Debug)]
-pub(super) enum Entries {
+pub(in crate::intake) enum Entries {
     /// All of them, as they were listed.
     Listed(Arc<Container>),
     /// Only those that are pages.
@@ -43,7 +46,7 @@ pub(super) enum Entries {
 }
 
 impl Entries {
-    pub(super) fn open(&self) -> io::Result<Arc<Container>> {
+    pub(in crate::intake) fn open(&self) -> io::Result<Arc<Container>> {
         match self {
             Self::Listed(container) => Ok(Arc::clone(container)),
             Self::Compact(entries) => entries.open().map(Arc::new),
@@ -83,30 +86,32 @@ pub(in crate::intake) struct Assembled {
     /// Whether nothing was lost since it was recorded.
     pub(in crate::intake) complete: bool,
     pub(in crate::intake) problems: Vec<Problem>,
+    /// See [`EpochIndex::bounds`](crate::intake::EpochIndex::bounds).
+    pub(in crate::intake) bounds: Option<Box<[Self; 2]>>,
 }
 
 /// Who recorded an epoch, and when.
-pub(super) struct Recording {
+pub(in crate::intake) struct Recording {
     /// What reports show as the collector, and as its format.
-    pub(super) recorder: &'static str,
+    pub(in crate::intake) recorder: &'static str,
     /// Release of the recorder.
-    pub(super) version: String,
+    pub(in crate::intake) version: String,
     /// Label of the system.
-    pub(super) system: String,
+    pub(in crate::intake) system: String,
     /// URL of the server that was asked.
-    pub(super) url: String,
-    pub(super) start: Timestamp,
-    pub(super) end: Timestamp,
+    pub(in crate::intake) url: String,
+    pub(in crate::intake) start: Timestamp,
+    pub(in crate::intake) end: Timestamp,
     /// Whether the recorder was stopped before it was done.
-    pub(super) interrupted: bool,
+    pub(in crate::intake) interrupted: bool,
     /// Endpoints that were asked.
-    pub(super) asked: Vec<Endpoint>,
+    pub(in crate::intake) asked: Vec<Endpoint>,
     /// Digest of all that was recorded, in hex.
-    pub(super) digest: String,
+    pub(in crate::intake) digest: String,
 }
 
 impl Assembled {
-    pub(super) fn new(epoch: ArchiveEpoch, recording: Recording) -> Self {
+    pub(in crate::intake) fn new(epoch: ArchiveEpoch, recording: Recording) -> Self {
         let captures = &epoch.captures;
         let end = EndLine {
             end: recording.end,
@@ -120,7 +125,7 @@ impl Assembled {
         };
         let digest = format!("sha256:{}", recording.digest);
         let (head, problems) = (recording.header(), Vec::new());
-        Self { epoch, head, end, digest, complete: true, problems }
+        Self { epoch, head, end, digest, complete: true, problems, bounds: None }
     }
 }
 
@@ -181,7 +186,10 @@ pub(in crate::intake) fn mark_overlaps(all: &mut [Assembled]) {
     for at in 1..all.len() {
         let (before, rest) = all.split_at_mut(at);
         let (Some(before), Some(next)) = (before.last(), rest.first_mut()) else { return };
-        if next.head.start < before.end.end && next.epoch.shares_servers(&before.epoch) {
+        // Rounds of saved replies are told apart by their requests, and may overlap by their clocks.
+        let is_saved = next.epoch.saved.is_some() && before.epoch.saved.is_some();
+        if !is_saved && next.head.start < before.end.end && next.epoch.shares_servers(&before.epoch)
+        {
             let text = format!(
                 "it began before archive {} of the same servers had ended",
                 before.head.uuid

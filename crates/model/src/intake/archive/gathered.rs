@@ -6,7 +6,6 @@ use std::sync::Arc;
 use foldhash::fast::RandomState;
 use jiff::Timestamp;
 use nats_hindsight_bundle::{Artifact, ArtifactKind, Container, Gather, Reader};
-use nats_hindsight_snapshot::format::Limits;
 use nats_hindsight_snapshot::{Digest, Endpoint};
 
 use super::epoch::{ArchiveEpoch, Assembled, Entries, Recording};
@@ -42,15 +41,15 @@ struct Run<'a, 'r> {
 }
 
 /// The epochs of an archive, and the problems of runs that cannot become one.
-pub(super) fn assemble(
+pub(in crate::intake) fn assemble(
     input: &Arc<InputSource>,
     container: &Arc<Container>,
     reader: &mut Reader<'_>,
-    limits: &Limits,
+    runs: &[Gather],
 ) -> (Vec<Assembled>, Vec<Problem>) {
     let (mut epochs, mut problems) = (Vec::new(), Vec::new());
-    for gather in Gather::find(reader, limits) {
-        match assemble_run(input, container, reader, &gather) {
+    for gather in runs {
+        match assemble_run(input, container, reader, gather) {
             Ok(epoch) => epochs.push(epoch),
             Err(problem) => problems.push(problem),
         }
@@ -83,6 +82,7 @@ fn assemble_run(
         pages: run.pages.finish(),
         captures: run.expected.captures(),
         servers: run.servers.values().flatten().count(),
+        saved: None,
     };
     let assembled = Assembled::new(epoch, recording);
     let uuid = &assembled.head.uuid;

@@ -7,26 +7,28 @@
 //! missing one was not asked.
 //!
 //! ```text
-//! open (what an input is) ─► gathered, saved (epochs, their pages) ─► reader (replies of the pages)
+//! gathered, intake::saved (epochs, their pages) ─► reader (replies of the pages)
 //! ```
 
 mod envelope;
 mod epoch;
 mod gathered;
 mod listed;
-mod open;
 mod page;
 mod pages;
 mod problem;
 mod reader;
 mod requests;
-mod saved;
 mod sender;
-mod siblings;
 mod streams;
 
-pub(super) use epoch::{ArchiveEpoch, Assembled, mark_overlaps, without_repeats};
+pub(super) use envelope::wrap_saved;
+pub(super) use epoch::{ArchiveEpoch, Assembled, Recording, mark_overlaps, without_repeats};
 pub(crate) use gathered::GATHERER;
-pub(super) use open::{Contents, open_container, open_text};
+pub(super) use gathered::assemble as assemble_gathered;
+pub(super) use page::PageKind;
+pub(super) use pages::{PageLabel, Pages, PagesBuilder};
+pub(super) use problem::of_archive;
 pub(super) use reader::ArchiveReader;
-pub(super) use saved::{SavedReply, assemble_saved};
+pub(super) use requests::ExpectedReplies;
+pub(super) use sender::Sender;

@@ -14,6 +14,7 @@ use serde::de::IgnoredAny;
 
 use super::envelope::{wrap, wrap_account, wrap_stream};
 use super::sender::Sender;
+use crate::intake::FROM_API;
 use crate::intake::input::InputSource;
 use crate::intake::problem::Problem;
 
@@ -28,10 +29,10 @@ pub(super) enum PageBytes<'a> {
 
 /// The kind of reply on a page.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct PageKind {
-    pub(super) endpoint: Endpoint,
-    /// Whether it holds one stream and nothing else.
-    pub(super) of_stream: bool,
+pub(in crate::intake) struct PageKind {
+    pub(in crate::intake) endpoint: Endpoint,
+    /// Whether it holds only streams, and does not describe its server.
+    pub(in crate::intake) of_stream: bool,
 }
 
 /// One page.
@@ -143,9 +144,10 @@ impl<'a> Page<'a> {
             filter,
             ..ExtraFields::default()
         };
+        let from_api = *of_stream && matches!(self.bytes, PageBytes::Held(_));
         Reply {
             endpoint: endpoint.clone(),
-            subject: Cow::Borrowed(""),
+            subject: Cow::Borrowed(if from_api { FROM_API } else { "" }),
             source: self.target().map(Cow::Borrowed),
             account: None,
             arrival_us: 0,

@@ -63,19 +63,22 @@ impl Pages {
     }
 
     /// The entries of the pages in compact form. From now on the pages refer to these.
-    pub(super) fn compact(&mut self, container: &Container) -> io::Result<CompactEntries> {
+    pub(in crate::intake) fn compact(
+        &mut self,
+        container: &Container,
+    ) -> io::Result<CompactEntries> {
         let renumber = |(row, at): (&mut Row, u32)| mem::replace(&mut row.entry, at) as usize;
         let entries: Vec<usize> = self.rows.iter_mut().zip(0..).map(renumber).collect();
         container.compact(&entries)
     }
 
     /// Ids of the servers that sent pages.
-    pub(super) fn servers(&self) -> impl Iterator<Item = &str> {
+    pub(in crate::intake) fn servers(&self) -> impl Iterator<Item = &str> {
         self.senders.iter().filter_map(|sender| sender.id.as_deref())
     }
 
     /// Endpoints that have pages.
-    pub(super) fn endpoints(&self) -> impl Iterator<Item = &Endpoint> {
+    pub(in crate::intake) fn endpoints(&self) -> impl Iterator<Item = &Endpoint> {
         self.kinds.iter().map(|kind| &kind.endpoint)
     }
 }
@@ -86,7 +89,7 @@ fn nth<T>(all: &[T], position: u32) -> Option<&T> {
 
 /// Collects the pages of one epoch. Either all are entries of an archive, or all are in memory.
 #[derive(Default)]
-pub(super) struct PagesBuilder {
+pub(in crate::intake) struct PagesBuilder {
     rows: Vec<Row>,
     kinds: Numbered<PageKind>,
     names: Numbered<Arc<str>>,
@@ -96,22 +99,22 @@ pub(super) struct PagesBuilder {
 }
 
 /// The fields of a page without its bytes.
-pub(super) struct PageLabel<'a> {
-    pub(super) kind: PageKind,
-    pub(super) account: Option<&'a Arc<str>>,
-    pub(super) stream: Option<&'a Arc<str>>,
-    pub(super) sender: Option<&'a Arc<Sender>>,
+pub(in crate::intake) struct PageLabel<'a> {
+    pub(in crate::intake) kind: PageKind,
+    pub(in crate::intake) account: Option<&'a Arc<str>>,
+    pub(in crate::intake) stream: Option<&'a Arc<str>>,
+    pub(in crate::intake) sender: Option<&'a Arc<Sender>>,
 }
 
 impl PagesBuilder {
     /// Adds a page that is an entry of the archive.
-    pub(super) fn add_entry(&mut self, label: PageLabel<'_>, index: usize, stored: u64) {
+    pub(in crate::intake) fn add_entry(&mut self, label: PageLabel<'_>, index: usize, stored: u64) {
         // Limit `max_entries` allows far fewer.
         self.add(label, u32::try_from(index).unwrap_or(u32::MAX), stored);
     }
 
     /// Adds a page that is in memory.
-    pub(super) fn add_body(&mut self, label: PageLabel<'_>, body: &Arc<[u8]>) {
+    pub(in crate::intake) fn add_body(&mut self, label: PageLabel<'_>, body: &Arc<[u8]>) {
         self.add(label, 0, body.len() as u64);
         self.bodies.push(Arc::clone(body));
     }
@@ -126,7 +129,7 @@ impl PagesBuilder {
         self.stored = self.stored.saturating_add(stored);
     }
 
-    pub(super) fn finish(self) -> Pages {
+    pub(in crate::intake) fn finish(self) -> Pages {
         Pages {
             rows: self.rows.into(),
             kinds: self.kinds.all.into(),

@@ -266,6 +266,7 @@ mod tests {
             pages: builder.finish(),
             captures: Vec::new(),
             servers: 1,
+            saved: None,
         }
     }
 

@@ -57,7 +57,7 @@ struct PageCount {
 
 /// Which replies an archive should hold, and which of them it does.
 #[derive(Debug, Default)]
-pub(super) struct ExpectedReplies {
+pub(in crate::intake) struct ExpectedReplies {
     /// Endpoints that were asked even if there is no reply.
     always: Vec<Endpoint>,
     /// By server id and endpoint.
@@ -73,37 +73,46 @@ pub(super) struct ExpectedReplies {
 
 impl ExpectedReplies {
     /// Those of `nats audit gather`, which asks every server for the same.
-    pub(super) fn of_gather() -> Self {
+    pub(in crate::intake) fn of_gather() -> Self {
         Self { always: ALWAYS_ASKED.to_vec(), missing: Missing::Unanswered, ..Self::default() }
     }
 
     /// The archive ends early, so a missing reply says nothing about its server.
-    pub(super) fn cut_short(&mut self) {
+    pub(in crate::intake) fn cut_short(&mut self) {
         self.missing = Missing::Cut;
     }
 
-    pub(super) fn add_unreadable(&mut self, id: &Arc<str>) {
+    pub(in crate::intake) fn add_unreadable(&mut self, id: &Arc<str>) {
         self.unreadable.insert(Arc::clone(id));
     }
 
-    pub(super) fn add_server(&mut self, id: &Arc<str>, jetstream: bool) {
+    pub(in crate::intake) fn add_server(&mut self, id: &Arc<str>, jetstream: bool) {
         *self.servers.entry(Arc::clone(id)).or_default() |= jetstream;
     }
 
-    pub(super) fn has_server(&self, id: &str) -> bool {
+    pub(in crate::intake) fn servers(&self) -> usize {
+        self.servers.len()
+    }
+
+    pub(in crate::intake) fn has_server(&self, id: &str) -> bool {
         self.servers.contains_key(id)
     }
 
-    pub(super) fn add_page(&mut self, id: &Arc<str>, endpoint: &Endpoint) {
+    pub(in crate::intake) fn add_page(&mut self, id: &Arc<str>, endpoint: &Endpoint) {
         self.count(id, endpoint).received += 1;
     }
 
-    pub(super) fn add_missing(&mut self, id: &Arc<str>, endpoint: &Endpoint, pages: u64) {
+    pub(in crate::intake) fn add_missing(
+        &mut self,
+        id: &Arc<str>,
+        endpoint: &Endpoint,
+        pages: u64,
+    ) {
         self.count(id, endpoint).missing += pages;
     }
 
     /// Notes that the connections of an account are missing.
-    pub(super) fn add_missing_account(&mut self, id: &Arc<str>, account: &Arc<str>) {
+    pub(in crate::intake) fn add_missing_account(&mut self, id: &Arc<str>, account: &Arc<str>) {
         self.accounts.insert((Arc::clone(id), Arc::clone(account)));
     }
 
@@ -112,14 +121,14 @@ impl ExpectedReplies {
     }
 
     /// The endpoints that were asked: those that always are, and those with a reply.
-    pub(super) fn asked(&self) -> Vec<Endpoint> {
+    pub(in crate::intake) fn asked(&self) -> Vec<Endpoint> {
         let answered = self.pages.keys().map(|(_, endpoint)| endpoint.clone());
         let all: BTreeSet<Endpoint> = self.always.iter().cloned().chain(answered).collect();
         all.into_iter().collect()
     }
 
     /// How the request to each server and endpoint went.
-    pub(super) fn captures(&self) -> Vec<CaptureLine> {
+    pub(in crate::intake) fn captures(&self) -> Vec<CaptureLine> {
         let mut captures = Vec::new();
         for endpoint in self.asked() {
             if !self.pages.keys().any(|(_, answered)| *answered == endpoint) {
@@ -167,7 +176,7 @@ impl ExpectedReplies {
 }
 
 /// Counts captures by outcome, as the end of an epoch lists them.
-pub(super) fn count_outcomes(captures: &[CaptureLine]) -> Vec<OutcomeLine> {
+pub(in crate::intake) fn count_outcomes(captures: &[CaptureLine]) -> Vec<OutcomeLine> {
     let mut counts: BTreeMap<(&Endpoint, &Option<String>, &str), (u64, &Status)> = BTreeMap::new();
     for capture in captures {
         let key = (&capture.endpoint, &capture.target, capture.status.as_str());

@@ -9,7 +9,7 @@ use nats_hindsight_bundle::{ArtifactKind, Reader, document};
 use nats_hindsight_snapshot::wire::ServerIdentity;
 
 /// Kinds of artifacts whose pages say which server sent them, the most telling first.
-pub(super) const WITH_SENDER: [ArtifactKind; 9] = [
+pub(in crate::intake) const WITH_SENDER: [ArtifactKind; 9] = [
     ArtifactKind::Variables,
     ArtifactKind::Connections,
     ArtifactKind::Routes,
@@ -22,30 +22,30 @@ pub(super) const WITH_SENDER: [ArtifactKind; 9] = [
 ];
 
 /// Cluster and name of a server, as the manifest has them.
-pub(super) type Seat = (Option<Arc<str>>, Arc<str>);
+pub(in crate::intake) type Seat = (Option<Arc<str>>, Arc<str>);
 
 /// A server, as one of its replies describes it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Sender {
-    pub(super) id: Option<Arc<str>>,
-    pub(super) name: String,
-    pub(super) cluster: Option<String>,
+pub(in crate::intake) struct Sender {
+    pub(in crate::intake) id: Option<Arc<str>>,
+    pub(in crate::intake) name: String,
+    pub(in crate::intake) cluster: Option<String>,
     /// JetStream domain; empty for a server without one, `None` if unknown.
-    pub(super) domain: Option<String>,
-    pub(super) version: Option<String>,
-    pub(super) time: Option<Timestamp>,
-    pub(super) jetstream: bool,
+    pub(in crate::intake) domain: Option<String>,
+    pub(in crate::intake) version: Option<String>,
+    pub(in crate::intake) time: Option<Timestamp>,
+    pub(in crate::intake) jetstream: bool,
 }
 
 impl Sender {
     /// The server that sent a page, as far as the page says.
-    pub(super) fn of_page(reader: &mut Reader<'_>, entry: usize) -> Option<Self> {
+    pub(in crate::intake) fn of_page(reader: &mut Reader<'_>, entry: usize) -> Option<Self> {
         let document = document::split(reader.read(entry).ok()?).ok()?;
         Some(Self::of(&document.sender()))
     }
 
     /// The server that a reply names.
-    pub(super) fn of(server: &ServerIdentity<'_>) -> Self {
+    pub(in crate::intake) fn of(server: &ServerIdentity<'_>) -> Self {
         let text = |text: &Option<Cow<'_, str>>| text.as_deref().map(str::to_owned);
         let jetstream = server.jetstream.unwrap_or(false);
         Self {
@@ -61,7 +61,7 @@ impl Sender {
     }
 
     /// The same, with name and cluster from the manifest where the reply has none.
-    pub(super) fn or_seat(self, (cluster, name): &Seat) -> Self {
+    pub(in crate::intake) fn or_seat(self, (cluster, name): &Seat) -> Self {
         let name = if self.name.is_empty() { name.to_string() } else { self.name };
         let cluster = self.cluster.or_else(|| cluster.as_ref().map(ToString::to_string));
         Self { name, cluster, ..self }

@@ -134,7 +134,7 @@ columns! { Stream:
     /// Compression: `none` or `s2`.
     COMPRESSION: SmolStr = "config.compression" or Zero is Setting;
     /// Whether nothing can be changed any more.
-    SEALED: bool = "config.sealed" is Setting;
+    SEALED: bool = "config.sealed" or Zero is Setting;
     /// Whether publishers get no answer.
     NO_ACK: bool = "config.no_ack" or Zero is Setting;
     /// Whether every replica answers requests for single messages.

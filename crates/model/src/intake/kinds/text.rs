@@ -1,0 +1,124 @@
+//! Opens text: saved replies, output of the `nats` tool, and whatever else a ticket holds.
+
+use std::collections::BTreeMap;
+use std::io;
+
+use nats_hindsight_bundle::pasted::{self, Other, Remark, RemarkKind};
+
+use super::{Candidate, Found};
+use crate::intake::input::{FileState, InputSource, Outcome};
+use crate::intake::problem::{Problem, REPORTED_TROUBLE};
+use crate::intake::saved::Piece;
+
+/// Most names of streams, servers and so on in the description of a file.
+const NAMES: usize = 8;
+
+const ASK: &str = "ask for the output of `nats audit gather`, or of `curl` on `/varz` and \
+                   `/jsz?consumers=true&config=true` of each server";
+
+pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
+    let (input, limit) = (file.input, file.limits.max_entry_length);
+    let mut reading = pasted::read(&input.read_up_to(limit)?, file.limits);
+    if input.size > limit {
+        let text = format!(
+            "it has more bytes than limit `max_entry_length`, {limit}; the rest is not read"
+        );
+        reading.remarks.push(Remark { kind: RemarkKind::Limit, line: 0, text });
+    }
+    let pieces: Vec<Piece> = reading.documents.into_iter().map(|it| Piece::of(input, it)).collect();
+    let remarks = |kinds: &'static [RemarkKind]| {
+        reading.remarks.iter().filter(move |remark| kinds.contains(&remark.kind))
+    };
+    let lost = remarks(&[RemarkKind::Partial, RemarkKind::Unreadable, RemarkKind::Limit]).next();
+    let said = remarks(&[RemarkKind::Trouble]).chain(remarks(&[RemarkKind::Note])).next();
+    let others: Vec<Outcome> = reading.others.iter().map(|other| outcome_of(*other)).collect();
+    let unread = others.iter().find(|other| other.state == FileState::NotRead);
+    let mut problems: Vec<Problem> =
+        reading.remarks.iter().filter_map(|it| problem(input, it)).collect();
+    if pieces.is_empty() && said.is_none() && lost.is_none() {
+        let nothing = || {
+            Outcome::new(
+                FileState::Ignored,
+                "text without NATS replies or output of the `nats` tool",
+                "",
+            )
+        };
+        let mut outcome = unread.or(others.first()).cloned().unwrap_or_else(nothing);
+        outcome.advice = outcome.advice.or_else(|| input.explicit.then(|| ASK.to_owned()));
+        return Ok(Some(Found::foreign(input, outcome)));
+    }
+    problems.extend(
+        unread.map(|it| input.problem("input_foreign", format!("a part is not read: {it}"))),
+    );
+    let is_read = !pieces.is_empty() || said.is_some();
+    let state = match (is_read, lost.is_some() || unread.is_some()) {
+        (true, false) => FileState::Read,
+        (true, true) => FileState::PartlyRead,
+        (false, _) => FileState::NotRead,
+    };
+    let besides = reading.others.iter().filter(|other| **other != Other::Json);
+    let besides = besides.map(|other| format!("not read: {}", outcome_of(*other).what));
+    let remarks = said.into_iter().chain(lost).map(|remark| remark.text.clone());
+    let what: Vec<String> = describe(&pieces).into_iter().chain(remarks).chain(besides).collect();
+    let outcome = Outcome::new(state, what.join("; "), "");
+    let kind = if is_read { "replies" } else { "foreign" };
+    Ok(Some(Found { kind, outcome, pieces, problems, ..Found::default() }))
+}
+
+/// What is said of a text that holds something else than replies. Nothing of it is quoted.
+fn outcome_of(other: Other) -> Outcome {
+    let (state, what, advice) = match other {
+        Other::ServerLog => {
+            (FileState::NotRead, "a log of nats-server, which is not analyzed yet", ASK)
+        }
+        Other::Kubernetes => {
+            (FileState::NotRead, "Kubernetes objects, which are not analyzed yet", ASK)
+        }
+        Other::Configuration => (
+            FileState::Ignored,
+            "a configuration of nats-server, which is never quoted because it may hold passwords",
+            "`/varz` shows the settings in effect",
+        ),
+        Other::Credentials => (
+            FileState::Ignored,
+            "credentials or a private key",
+            "remove the file from the ticket and replace the key",
+        ),
+        Other::OwnOutput => (FileState::Ignored, "a report or configuration of Hindsight", ""),
+        Other::Json => (FileState::Ignored, "JSON in which no reply of NATS was found", ""),
+    };
+    Outcome::new(state, what, advice)
+}
+
+fn problem(input: &InputSource, remark: &Remark) -> Option<Problem> {
+    let kind = match remark.kind {
+        RemarkKind::Trouble => REPORTED_TROUBLE,
+        RemarkKind::Partial => "document_partial",
+        RemarkKind::Unreadable => "document_damaged",
+        RemarkKind::Limit => "limit",
+        RemarkKind::Note => return None,
+    };
+    let where_ = if remark.line == 0 { input.name.clone() } else { input.line(remark.line) };
+    Some(Problem { where_: Some(where_), ..input.problem(kind, remark.text.as_str()) })
+}
+
+/// What made the documents of a text, each with what they are about: `nats stream info (ORDERS)`.
+fn describe(pieces: &[Piece]) -> Option<String> {
+    let mut sources: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for piece in pieces {
+        sources.entry(piece.source()).or_default().extend(piece.about());
+    }
+    let of_source = |(source, mut names): (&str, Vec<&str>)| {
+        names.sort_unstable();
+        names.dedup();
+        let more = names.len().saturating_sub(NAMES);
+        names.truncate(NAMES);
+        match (names.join(", "), more) {
+            (names, _) if names.is_empty() => source.to_owned(),
+            (names, 0) => format!("{source} ({names})"),
+            (names, more) => format!("{source} ({names} and {more} more)"),
+        }
+    };
+    let all: Vec<String> = sources.into_iter().map(of_source).collect();
+    (!all.is_empty()).then(|| all.join(", "))
+}

@@ -1,0 +1,145 @@
+//! Divides the documents of one system into epochs.
+//!
+//! Documents are of one epoch as long as there is at most a minute between one and the next, and no request is
+//! answered twice. A document without a time joins the epoch of its neighbours, unless it contradicts them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::SignedDuration;
+use nats_hindsight_snapshot::Endpoint;
+
+use super::moment::States;
+use super::piece::{Piece, Request};
+use super::siblings::Neighbours;
+
+/// A longer pause between two documents begins another epoch.
+const PAUSE: SignedDuration = SignedDuration::from_mins(1);
+
+/// Most documents, or sequences, that are looked at to place one document.
+const MAX_SEARCHED: usize = 1024;
+
+/// The documents of one epoch.
+pub(super) type Round<'a> = Vec<&'a Piece>;
+
+/// Epochs whose order is known.
+pub(super) type Sequence<'a> = Vec<Round<'a>>;
+
+/// The epochs of a system, whose documents are in order. Those with a time are one sequence. Epochs without one are
+/// a sequence only if they follow each other in a file: otherwise nothing says which came first.
+pub(super) fn divide(pieces: &[Piece]) -> Vec<Sequence<'_>> {
+    let mut seen = BTreeSet::new();
+    let (timed, mut untimed): (Round<'_>, Round<'_>) =
+        pieces.iter().partition(|it| it.time().is_some());
+    let timed: Round<'_> =
+        timed.into_iter().filter(|it| seen.insert((&it.digest, &it.sender.id))).collect();
+    let is_close = |a: &&Piece, b: &&Piece| {
+        a.time().zip(b.time()).is_none_or(|(a, b)| b.duration_since(a) <= PAUSE)
+    };
+    let rounds: Sequence<'_> = timed
+        .chunk_by(is_close)
+        .flat_map(|burst| in_step(burst).unwrap_or_else(|| by_gaps(burst)))
+        .collect();
+    let mut rounds: Vec<Filling<'_>> = rounds.into_iter().map(Filling::of).collect();
+    untimed.sort_by_key(|piece| (&piece.input.name, piece.document.line));
+    let members = rounds
+        .iter()
+        .enumerate()
+        .flat_map(|(at, round)| round.pieces.iter().map(move |it| (*it, at)));
+    let neighbours = Neighbours::of(members);
+    untimed.retain(|piece| !neighbours.around(piece).into_iter().any(|at| rounds[at].take(piece)));
+    let sequences =
+        [rounds].into_iter().chain(at_unknown_times(&untimed)).filter(|it| !it.is_empty());
+    sequences.map(|rounds| rounds.into_iter().map(|round| round.pieces).collect()).collect()
+}
+
+/// The rounds, if every request was answered equally often. That holds even if the clocks of the servers differ by
+/// more than the time between two rounds.
+fn in_step<'a>(burst: &[&'a Piece]) -> Option<Sequence<'a>> {
+    let (mut counts, mut rounds) = (BTreeMap::new(), Sequence::new());
+    for piece in burst {
+        let count: &mut usize = counts.entry(piece.request()).or_default();
+        rounds.resize_with(rounds.len().max(*count + 1), Vec::new);
+        rounds[*count].push(piece);
+        *count += 1;
+    }
+    counts.values().all(|count| *count == rounds.len()).then_some(rounds)
+}
+
+/// The rounds, each ending at the longest gap between two replies to the same request.
+fn by_gaps<'a>(burst: &[&'a Piece]) -> Sequence<'a> {
+    let gap =
+        |at: &usize| burst[*at].time().zip(burst[at - 1].time()).map(|(b, a)| b.duration_since(a));
+    let (mut last, mut rounds, mut start) = (BTreeMap::new(), Sequence::new(), 0);
+    for (at, piece) in burst.iter().enumerate() {
+        if let Some(earlier) = last.insert(piece.request(), at).filter(|earlier| *earlier >= start)
+        {
+            let from = (earlier + 1).max(at.saturating_sub(MAX_SEARCHED));
+            let cut = (from..=at).max_by_key(gap).unwrap_or(at);
+            rounds.push(burst[start..cut].to_vec());
+            start = cut;
+        }
+    }
+    rounds.push(burst[start..].to_vec());
+    rounds
+}
+
+/// Places the documents that fit no epoch with a time. They are in the order of their files.
+fn at_unknown_times<'a>(pieces: &[&'a Piece]) -> Vec<Vec<Filling<'a>>> {
+    let mut sequences: Vec<Vec<Filling<'a>>> = Vec::new();
+    for file in pieces.chunk_by(|a, b| a.input.name == b.input.name) {
+        let mut own = vec![Filling::default()];
+        for piece in file {
+            if !own.last_mut().is_some_and(|round| round.take(piece)) {
+                own.push(Filling::of(vec![piece]));
+            }
+        }
+        // A file with one round joins the latest epoch that it fits: the rounds of a folder follow each other.
+        let mut others =
+            sequences.iter_mut().rev().take(MAX_SEARCHED).filter_map(|it| it.last_mut());
+        match others.find(|round| own.len() == 1 && file.iter().all(|piece| round.admits(piece))) {
+            Some(round) => file.iter().for_each(|piece| round.add(piece)),
+            None => sequences.push(own),
+        }
+    }
+    sequences
+}
+
+/// An epoch while documents without a time are added.
+#[derive(Default)]
+struct Filling<'a> {
+    pieces: Round<'a>,
+    /// The digest of the answer to each request.
+    answers: BTreeMap<Request<'a>, &'a str>,
+    states: States,
+}
+
+impl<'a> Filling<'a> {
+    fn of(pieces: Round<'a>) -> Self {
+        let mut round = Self::default();
+        pieces.into_iter().for_each(|piece| round.add(piece));
+        round
+    }
+
+    /// The options of a request to HEALTHZ do not show in its reply, so an epoch may have several.
+    fn admits(&self, piece: &'a Piece) -> bool {
+        let answer = self.answers.get(&piece.request());
+        let is_free = answer.is_none_or(|digest| *digest == piece.digest);
+        (is_free || piece.endpoint() == Some(&Endpoint::HEALTHZ))
+            && self.states.admit(&piece.states)
+    }
+
+    fn add(&mut self, piece: &'a Piece) {
+        if self.answers.insert(piece.request(), &piece.digest) != Some(&piece.digest) {
+            self.states.add(&piece.states);
+            self.pieces.push(piece);
+        }
+    }
+
+    fn take(&mut self, piece: &'a Piece) -> bool {
+        let admits = self.admits(piece);
+        if admits {
+            self.add(piece);
+        }
+        admits
+    }
+}

@@ -78,8 +78,19 @@ pub fn between(from: &str, to: &str) -> Option<i64> {
     Some(to.as_millisecond() - from.as_millisecond())
 }
 
+/// Stands for a time that the input does not have.
+const AT_UNKNOWN: &str = "an unknown time";
+
+/// Whether a time of a report is the placeholder of an epoch at an unknown time.
+pub fn is_unknown(time: &str) -> bool {
+    time == "1970-01-01T00:00:00.000Z"
+}
+
 /// Date and time, without the zone, because all times are UTC.
 pub fn clock(time: &str) -> String {
+    if is_unknown(time) {
+        return AT_UNKNOWN.to_owned();
+    }
     match time.split_once('T') {
         Some((date, rest)) => format!("{date} {}", seconds(rest)),
         None => time.to_owned(),
@@ -110,6 +121,9 @@ pub fn minute_beside(time: &str, beside: &str) -> String {
 
 /// From when to when: `21 Nov 2026, 12:20:55 to 12:22:31 UTC`.
 pub fn time_range(from: &str, to: &str) -> String {
+    if is_unknown(from) {
+        return "time unknown".to_owned();
+    }
     let start = spoken(from, "", "%H:%M:%S");
     if from == to {
         return format!("{start} UTC");
@@ -122,6 +136,9 @@ fn day(time: &str) -> &str {
 }
 
 fn spoken(time: &str, beside: &str, clock: &str) -> String {
+    if is_unknown(time) {
+        return AT_UNKNOWN.to_owned();
+    }
     let Ok(moment) = time.parse::<Timestamp>() else { return time.to_owned() };
     let date = match (day(time) == day(beside), time.get(..5) == beside.get(..5)) {
         (true, _) => "",
@@ -134,7 +151,9 @@ fn spoken(time: &str, beside: &str, clock: &str) -> String {
 /// Time of day, with the date if `beside` is on another day.
 pub fn clock_beside(time: &str, beside: &str) -> String {
     match (time.split_once('T'), beside.split_once('T')) {
-        (Some((date, rest)), Some((other, _))) if date == other => seconds(rest).to_owned(),
+        (Some((date, rest)), Some((other, _))) if date == other && !is_unknown(time) => {
+            seconds(rest).to_owned()
+        }
         _ => clock(time),
     }
 }
@@ -142,6 +161,9 @@ pub fn clock_beside(time: &str, beside: &str) -> String {
 /// When a finding began.
 pub fn began(opened: &Opened) -> String {
     let first = &opened.moment;
+    if is_unknown(&first.time) {
+        return format!("at an unknown time, first seen in epoch {}", first.epoch);
+    }
     if let Some(ok) = &opened.last_ok {
         let (from, to) = (clock(&ok.time), clock_beside(&first.time, &ok.time));
         return format!("between {from} and {to} (epochs {} and {})", ok.epoch, first.epoch);
@@ -156,6 +178,9 @@ pub fn began(opened: &Opened) -> String {
 pub fn ended(closed: &Closed, last_seen: &Moment) -> String {
     let how = if closed.how == "ended" { String::new() } else { format!("{} ", closed.how) };
     let mut text = match &closed.last_bad {
+        _ if is_unknown(&closed.moment.time) => {
+            format!("{how}at an unknown time, before epoch {}", closed.moment.epoch)
+        }
         Some(bad) => format!(
             "{how}between {} and {} (epochs {} and {})",
             clock(&bad.time),

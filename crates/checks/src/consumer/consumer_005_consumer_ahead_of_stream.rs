@@ -6,7 +6,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 use crate::check::Check;
 use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_005",
@@ -48,7 +48,13 @@ impl RowCheck for ConsumerAheadOfStream {
         }
         *past = Some(place);
         if before != Some(place) && !is_empty(&stream)? {
-            return Err(Reason::FirstEpoch.into());
+            let what = format!("at sequence {place}, ahead of a stream that ends at {last}");
+            let proof = "run `nats consumer info`, and `nats stream info` after it; the stream may have grown in between";
+            return Err(Hidden::from(Reason::FirstEpoch).suspecting(Suspicion::new(
+                Verb::BE,
+                what,
+                proof,
+            )));
         }
         let step = Phrase::from("make ").subject().text(" anew, or it skips new messages");
         let claim = Claim::new(Verb::BE, "ahead of its stream", step)

@@ -6,10 +6,12 @@ use nats_hindsight_model::rows::{Declared, Row};
 use smol_str::SmolStr;
 
 use crate::check::Check;
-use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen, is_idle, scan,
+};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_012",
@@ -25,6 +27,9 @@ pub(super) static CHECK: Check = Check {
 
 static STUCK_FOR: Threshold =
     Threshold::seconds("stuck_for", 30, "a consumer that delivers nothing for so long is stuck");
+
+/// Number of the columns that are evidence. The others are read only for a single epoch.
+const CITED: usize = 11;
 
 struct ConsumerStuck;
 
@@ -53,6 +58,8 @@ impl RowCheck for ConsumerStuck {
         consumer::RATE_LIMIT.declared(),
         consumer::REPLAY.declared(),
         consumer::PRIORITY.declared(),
+        consumer::DELIVERED_AT.declared(),
+        consumer::NOW.declared(),
     ];
 
     fn judge(seen: &Seen<'_, Consumer>, past: &mut Option<Place>, at: &Judging<'_>) -> Judged {
@@ -65,21 +72,37 @@ impl RowCheck for ConsumerStuck {
         let stood =
             before.filter(|before| before.leader == leader && before.delivered == delivered);
         let since = stood.and_then(|before| before.still_since).unwrap_or(at.context.time);
-        let still_since = could_deliver(&row)?.then_some(since);
+        let could_deliver =
+            could_deliver(&row).map_err(|hidden| hidden.suspecting(may_be_stuck(&row, at)))?;
+        let still_since = could_deliver.then_some(since);
         *past = Some(Place { leader, delivered, still_since, at: at.context.time });
         let Some(since) = still_since else { return Ok(Outcome::Ok) };
         let still_ms = millis_between(since, at.context.time);
+        let unproven =
+            |reason: Reason| Err(Hidden::from(reason).suspecting(may_be_stuck(&row, at)));
         if is_first {
-            return Err(Reason::FirstEpoch.into());
+            return unproven(Reason::FirstEpoch);
         } else if still_ms == 0 {
             // It may have moved and stood since it was last heard.
-            let is_whole = heard == at.context.previous;
-            return if is_whole { Ok(Outcome::Ok) } else { Err(Reason::FirstEpoch.into()) };
+            // Between two epochs without a time, no duration is known either.
+            let is_whole = heard == at.context.previous && heard != Some(at.context.time);
+            return if is_whole { Ok(Outcome::Ok) } else { unproven(Reason::FirstEpoch) };
         } else if still_ms < at.settings.millis(&STUCK_FOR) {
-            return Err(Reason::HistoryShort.into());
+            return unproven(Reason::HistoryShort);
         }
-        stuck(row.get(consumer::PENDING)?, still_ms / 1000).into()
+        stuck(row.get(consumer::PENDING)?, still_ms / 1000)
+            .columns(Self::COLUMNS[..CITED].to_vec())
+            .into()
     }
+}
+
+/// What one epoch shows of a consumer that is stuck: its last delivery is old, although messages and clients wait.
+fn may_be_stuck(row: &Row<'_, Consumer>, at: &Judging<'_>) -> Option<Suspicion> {
+    let pending = row.get(consumer::PENDING).ok()?;
+    let what =
+        format!("{pending} unprocessed messages and waiting clients, but no recent delivery");
+    let is_suspect = is_wanted(row).ok()? && is_idle(row, at.settings.millis(&STUCK_FOR));
+    is_suspect.then(|| Suspicion::new(Verb::HAVE, what, SECOND_LOOK))
 }
 
 fn stuck(waiting: u64, seconds: i64) -> Bad {
@@ -95,14 +118,21 @@ fn stuck(waiting: u64, seconds: i64) -> Bad {
     Bad::new(Severity::Critical, claim, summary).detail("still_s", seconds)
 }
 
-/// Whether messages wait, and so does somebody who may have them now.
-fn could_deliver(row: &Row<'_, Consumer>) -> Result<bool, Hidden> {
+/// Whether messages wait, and so does a client that has room for them.
+fn is_wanted(row: &Row<'_, Consumer>) -> Result<bool, Hidden> {
     let most = u64::try_from(row.get(consumer::MAX_ACK_PENDING)?).unwrap_or(0);
     let has_room = most == 0 || row.get(consumer::ACK_PENDING)? < most;
     let has_client = row.get(consumer::WAITING)? > 0 || row.get(consumer::PUSH_BOUND)?;
-    let is_held_back = row.get(consumer::PAUSED)?
-        || row.get(consumer::RATE_LIMIT)? > 0
-        || row.get(consumer::REPLAY)? != "instant"
-        || !matches!(row.get(consumer::PRIORITY)?.as_str(), "" | "none");
-    Ok(row.get(consumer::PENDING)? > 0 && has_client && has_room && !is_held_back)
+    Ok(row.get(consumer::PENDING)? > 0 && has_client && has_room)
+}
+
+/// Whether messages are wanted, and nothing in the configuration holds them back.
+fn could_deliver(row: &Row<'_, Consumer>) -> Result<bool, Hidden> {
+    let is_held_back = || -> Result<bool, Hidden> {
+        Ok(row.get(consumer::PAUSED)?
+            || row.get(consumer::RATE_LIMIT)? > 0
+            || row.get(consumer::REPLAY)? != "instant"
+            || !matches!(row.get(consumer::PRIORITY)?.as_str(), "" | "none"))
+    };
+    Ok(is_wanted(row)? && !is_held_back()?)
 }

@@ -79,7 +79,7 @@ impl Entity for AccountDetail {
             // Nobody hides what nobody was asked.
             let silent = match why {
                 Reason::NotAsked => Some(why.into()),
-                _ => (!by.is_empty()).then_some(Hidden { reason: why, by }),
+                _ => (!by.is_empty()).then_some(Hidden::behind_all(why, by)),
             };
             let servers: Vec<ToldRow> = told.into_values().collect();
             let row = servers.first().cloned();

@@ -50,7 +50,7 @@ impl Entity for AccountCounters {
         accounts.retain(|id, _| !system.as_ref().is_ok_and(|system| system.contains(id)));
         let by = servers_without(view, &Endpoint::ACCOUNT_STATZ, &told).into_iter();
         let by: Vec<Subject> = by.map(|(server, _)| server).collect();
-        let silent = (!by.is_empty()).then_some(Hidden { reason: Reason::ServerSilent, by });
+        let silent = (!by.is_empty()).then_some(Hidden::behind_all(Reason::ServerSilent, by));
         let entry = |(id, servers): (SmolStr, Vec<(ToldRow, Option<Timestamp>)>)| {
             let (row, context) = match &system {
                 Ok(_) => {

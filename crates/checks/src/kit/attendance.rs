@@ -126,7 +126,7 @@ impl Attendance {
 
     /// Why nothing is known of what a server keeps.
     pub(crate) fn hidden_by(&self, server: &str) -> Hidden {
-        Hidden { reason: Reason::ServerSilent, by: vec![self.seat(server)] }
+        Hidden::behind_all(Reason::ServerSilent, vec![self.seat(server)])
     }
 
     /// Whether a server is gone. A reply that is missing does not prove it: the leader of the meta

@@ -102,7 +102,7 @@ fn judge_cluster(
 
 /// Fails if a cluster may have members that did not answer.
 pub(crate) fn all_answered(cluster: &Cluster) -> Result<(), Hidden> {
-    hidden_members(cluster).map_or(Ok(()), |(reason, by)| Err(Hidden { reason, by }))
+    hidden_members(cluster).map_or(Ok(()), |(reason, by)| Err(Hidden::behind_all(reason, by)))
 }
 
 /// The servers that answered in each cluster.

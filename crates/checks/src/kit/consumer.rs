@@ -15,16 +15,26 @@ use super::entries::{Entity, Entries, Entry, Seen, ToldRow, cite};
 use super::group::Grouped;
 use super::hidden::Hidden;
 use super::identity::Identity;
-use super::stream::{Candidate, ON_STREAMS, silent, speaker};
+use super::stream::{Candidate, ON_STREAMS, has_joined, listed_members, silent, speaker};
 use crate::check::Check;
 use crate::report::Subject;
-use crate::verdict::{Fact, Reason};
+use crate::verdict::{Fact, Reason, millis_between};
 
 /// Most replicas that servers allow.
 const MAX_REPLICAS: usize = 5;
 
 /// What all checks on consumers declare.
 pub(crate) const ON_CONSUMERS: Check = Check { subject: "consumer, server", ..ON_STREAMS };
+
+/// What proves that a consumer does not move.
+pub(crate) const SECOND_LOOK: &str = "save `nats consumer info --json` twice, a minute apart, to see whether deliveries and acks advance";
+
+/// Whether the last delivery of a consumer is known to be at least so long ago. The check has to declare the columns
+/// `delivered_at` and `now`.
+pub(crate) fn is_idle(row: &Row<'_, Consumer>, for_ms: i64) -> bool {
+    let last = row.get(consumer::DELIVERED_AT).ok().zip(row.get(consumer::NOW).ok());
+    last.is_some_and(|(last, now)| millis_between(last, now) >= for_ms)
+}
 
 impl<'a> Seen<'a, Consumer> {
     /// The row of the leader of its stream.
@@ -148,7 +158,7 @@ fn entry(
     let candidates = rows.iter().map(|(_, told, row)| {
         let leader = row.text(consumer::LEADER);
         // A server that has just restarted names itself until it has joined the group again.
-        let joined = configured < 2 || row.text(consumer::GROUP).is_some();
+        let joined = configured < 2 || has_joined::<_, ConsumerPeer>(row, consumer::GROUP);
         let since = row.cell(consumer::LEADER_SINCE.declared());
         Candidate { told, leads: joined && leader == Some(&told.server), leader, since }
     });
@@ -170,7 +180,8 @@ fn entry(
 /// How many replicas a consumer should have. It has as many as its stream unless it says otherwise.
 fn configured(row: &Row<'_, Consumer>) -> u64 {
     let own = row.get(consumer::REPLICAS).ok().filter(|replicas| *replicas > 0);
-    own.or_else(|| row.above::<Stream>().get(stream::REPLICAS).ok()).unwrap_or(1)
+    own.or_else(|| row.above::<Stream>().get(stream::REPLICAS).ok())
+        .unwrap_or_else(|| listed_members::<_, ConsumerPeer>(row, row.text(consumer::LEADER)))
 }
 
 fn subject(stream: &Subject, consumer: &SmolStr) -> Option<Subject> {

@@ -54,7 +54,7 @@ impl Entity for OutboundGateway {
         let without =
             servers_without(view, &Endpoint::GATEWAYZ, &told.map(|(id, ..)| id).collect());
         let by = without.into_iter().map(|(server, _)| server).collect();
-        Some(Hidden { reason: unheard(view, &Endpoint::GATEWAYZ), by })
+        Some(Hidden::behind_all(unheard(view, &Endpoint::GATEWAYZ), by))
     }
 
     fn judge_lost(gateway: &Subject, entries: &Entries<Self>) -> Option<Judged> {
@@ -70,7 +70,7 @@ fn all_tell(gateway: &Subject, entries: &Entries<OutboundGateway>) -> Result<(),
         _ => false,
     };
     let by: Vec<Subject> = untold.by.iter().filter(is_near).cloned().collect();
-    if by.is_empty() { Ok(()) } else { Err(Hidden { reason: untold.reason, by }) }
+    if by.is_empty() { Ok(()) } else { Err(Hidden::behind_all(untold.reason, by)) }
 }
 
 impl<'a> Seen<'a, OutboundGateway> {

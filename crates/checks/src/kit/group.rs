@@ -33,6 +33,18 @@ pub(crate) trait Grouped: Entity {
     fn told(_: &Seen<'_, Self>) -> (Option<u64>, Option<u64>) {
         (None, None)
     }
+    /// The members that no server has seen, of a group without a leader.
+    fn never_seen(_: &Seen<'_, Self>) -> Vec<SmolStr> {
+        Vec::new()
+    }
+    /// How many members answered, if the `nats` tool asked all of them and found too few.
+    fn answered(_: &Seen<'_, Self>) -> Option<u64> {
+        None
+    }
+    /// Cites the size of a group without a leader.
+    fn size_facts(_: &Seen<'_, Self>) -> Vec<Fact> {
+        Vec::new()
+    }
     /// Whether its members tell that it never had a leader.
     fn is_new(_: &Seen<'_, Self>) -> bool {
         false
@@ -111,5 +123,5 @@ pub(super) fn without_leader<'a>(
         return Reason::Electing.into();
     }
     let by = named.into_iter().map(|name| attendance.seat(name)).collect();
-    Hidden { reason: Reason::ServerSilent, by }
+    Hidden::behind_all(Reason::ServerSilent, by)
 }

@@ -3,13 +3,15 @@
 use nats_hindsight_model::rows::Missing;
 
 use crate::report::Subject;
-use crate::verdict::Reason;
+use crate::verdict::{Reason, Suspicion};
 
 /// Why a subject cannot be judged, and who hides the answer.
 #[derive(Clone, Debug)]
 pub(crate) struct Hidden {
     pub(super) reason: Reason,
     pub(super) by: Vec<Subject>,
+    /// Trouble that the epoch shows all the same.
+    pub(super) suspicion: Option<Box<Suspicion>>,
 }
 
 impl Hidden {
@@ -19,7 +21,17 @@ impl Hidden {
         let servers: Vec<(Subject, Reason)> = servers.into_iter().collect();
         let reason = servers.iter().map(|(_, reason)| *reason).min()?;
         let by = servers.into_iter().filter(|(_, own)| *own == reason).map(|(server, _)| server);
-        Some(Self { reason, by: by.collect() })
+        Some(Self::behind_all(reason, by.collect()))
+    }
+
+    /// Hidden by some subjects.
+    pub(super) fn behind_all(reason: Reason, by: Vec<Subject>) -> Self {
+        Self { reason, by, suspicion: None }
+    }
+
+    /// The same, with trouble that the epoch shows and cannot prove.
+    pub(crate) fn suspecting(self, suspicion: impl Into<Option<Suspicion>>) -> Self {
+        Self { suspicion: suspicion.into().map(Box::new), ..self }
     }
 
     /// Who hides the answer.
@@ -35,7 +47,7 @@ impl Hidden {
 
 impl From<Reason> for Hidden {
     fn from(reason: Reason) -> Self {
-        Self { reason, by: Vec::new() }
+        Self::behind_all(reason, Vec::new())
     }
 }
 

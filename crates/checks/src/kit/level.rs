@@ -1,7 +1,7 @@
 //! How much of a limit is used.
 
-use nats_hindsight_model::rows::Column;
 use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::{Cell, Column};
 
 use super::{Bad, Hidden, Judged, Outcome, Seen};
 use crate::settings::Threshold;
@@ -48,7 +48,7 @@ impl Level {
         limit: Column<Server, i64>,
     ) -> Result<Self, Hidden> {
         let row = server.row()?;
-        if row.get(server::JETSTREAM).is_err() {
+        if *row.cell(server::JETSTREAM.declared()) == Cell::Absent {
             return Ok(Self::of(0, 0));
         }
         Ok(Self::of(row.get(used)?, row.get(limit)?))

@@ -1,9 +1,12 @@
 //! Members of Raft groups, as another member sees them.
 
+use std::collections::BTreeMap;
+
 use nats_hindsight_model::rows::Row;
 use nats_hindsight_model::rows::tables::Peer;
 use smol_str::SmolStr;
 
+use super::attendance::Attendance;
 use super::hidden::Hidden;
 use crate::settings::Threshold;
 
@@ -25,12 +28,13 @@ pub(crate) struct Member {
 
 impl Member {
     pub(super) fn of<P: Peer>(row: &Row<'_, P>) -> Result<Self, Hidden> {
-        Ok(Self {
-            name: row.get(P::NAME)?,
-            current: row.get(P::CURRENT)?,
-            offline: row.get(P::OFFLINE)?,
-            active_ns: row.get(P::ACTIVE)?,
-        })
+        let current = row.get(P::CURRENT)?;
+        // The reports of the `nats` tool have no times. A leader calls a member current only while it hears it.
+        let active_ns =
+            row.get(P::ACTIVE).or_else(|missing| if current { Ok(0) } else { Err(missing) })?;
+        // `nats consumer info` does not print it, and the time since the last word decides without it.
+        let offline = row.get(P::OFFLINE).unwrap_or(false);
+        Ok(Self { name: row.get(P::NAME)?, current, offline, active_ns })
     }
 
     /// Whether the leader does not hear it. Servers call a killed member offline only after minutes,
@@ -52,6 +56,22 @@ impl Member {
         let heard_ms = i64::try_from(self.active_ns / 1_000_000).unwrap_or(i64::MAX);
         if self.active_ns == 0 { leads_ms } else { heard_ms }
     }
+}
+
+/// The members that did not answer, and that every row lists as never seen.
+pub(super) fn never_seen<'a, P: Peer>(
+    rows: impl Iterator<Item = Row<'a, P>>,
+    attendance: &Attendance,
+) -> Vec<SmolStr> {
+    let mut all: BTreeMap<SmolStr, bool> = BTreeMap::new();
+    for member in rows.filter_map(|row| Member::of(&row).ok()) {
+        let is_unseen = member.offline || (member.active_ns == 0 && !member.current);
+        *all.entry(member.name).or_insert(true) &= is_unseen;
+    }
+    all.into_iter()
+        .filter(|(name, is_unseen)| *is_unseen && !attendance.answered(name))
+        .map(|(name, _)| name)
+        .collect()
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ use nats_hindsight_model::rows::tables::{
 };
 use nats_hindsight_model::rows::{Cell, Declared, Row, Table};
 use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_snapshot::lines::Status;
 use smol_str::SmolStr;
 
 use super::attendance::Attendance;
@@ -44,6 +45,8 @@ pub(crate) struct Membership {
     size: u64,
     /// How many have to agree, if that is told.
     needed: Option<u64>,
+    /// How many answered, if the `nats` tool asked all of them and found too few.
+    answered: Option<u64>,
 }
 
 /// A member that answered.
@@ -163,6 +166,10 @@ impl Entity for JetStream {
     type Context = Membership;
 
     fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {
+        let to_all = view.captures().find(|one| {
+            one.endpoint == Endpoint::JSZ && one.target.is_none() && one.status == Status::Partial
+        });
+        let answered = to_all.map(|capture| capture.received);
         let entry = |(domain, mut told): (SmolStr, Vec<MetaMember>)| {
             told.order_by(|a, b| a.name().cmp(b.name()));
             let candidates = told.iter().map(|member| Candidate {
@@ -177,7 +184,7 @@ impl Entity for JetStream {
             let named = told.iter().flat_map(|member| member.members().chain(&member.leader));
             let names: BTreeSet<SmolStr> = named.cloned().collect();
             let names = names.into_iter().collect();
-            let context = Membership { told, names, size, needed };
+            let context = Membership { told, names, size, needed, answered };
             Entry { subject: Arc::new(Subject::MetaGroup { domain }), row, context }
         };
         MetaMember::of(view).into_iter().map(entry).collect()
@@ -226,6 +233,13 @@ impl Grouped for JetStream {
         let listed = groups().filter_map(|group| group.get(group::SIZE).ok()).max();
         let size = seen.get(jetstream::META_SIZE).ok().or(listed).unwrap_or(*size);
         (Some(size), needed.or(quorum))
+    }
+    fn answered(seen: &Seen<'_, Self>) -> Option<u64> {
+        seen.context().answered
+    }
+    fn size_facts(seen: &Seen<'_, Self>) -> Vec<Fact> {
+        let told = seen.context().told.iter();
+        told.flat_map(|member| member.facts(&[jetstream::META_SIZE.declared()], &[])).collect()
     }
     fn is_new(seen: &Seen<'_, Self>) -> bool {
         let mut groups = seen.context().told.iter().map(MetaMember::raft);

@@ -42,7 +42,13 @@ pub(crate) fn report(subject: impl Into<Arc<Subject>>, judged: Judged, out: &mut
         Ok(Outcome::NotApplicable) => out.not_applicable(subject),
         Ok(Outcome::Ended(because)) => out.ended(subject, because),
         Ok(Outcome::Bad(bad)) => out.finding(subject, bad.draft(Vec::new())),
-        Err(hidden) => out.unknown(subject, hidden.reason, hidden.by),
+        Err(Hidden { reason, by, suspicion }) => {
+            let subject = subject.into();
+            if let Some(suspicion) = suspicion {
+                out.suspect(Arc::clone(&subject), *suspicion);
+            }
+            out.unknown(subject, reason, by);
+        }
     }
 }
 

@@ -1,6 +1,7 @@
 //! The two questions about every Raft group: is a member silent, and are enough left to decide?
 
 use jiff::{SignedDuration, Timestamp};
+use nats_hindsight_model::rows::tables::Peer as _;
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
@@ -8,9 +9,10 @@ use super::attendance::Attendance;
 use super::entries::{Entries, Seen};
 use super::group::{Group, Grouped, Silent};
 use super::hidden::Hidden;
+use super::member::Member;
 use super::{Bad, Judged, Outcome};
 use crate::report::{Severity, Subject, rfc3339};
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb, millis_between};
 
 /// Elections take up to ten seconds. A group that has no leader for longer is in trouble.
 const ELECTION_MS: i64 = 20_000;
@@ -101,7 +103,7 @@ pub(crate) fn silent_member<T: Grouped>(
     lead: &mut Lead,
     at: &Judging<'_>,
 ) -> Judged {
-    let group = lead.group(seen, at)?;
+    let group = lead.group(seen, at).map_err(|hidden| hidden.suspecting(not_current(seen)))?;
     if group.size < 2 {
         return Ok(Outcome::NotApplicable);
     }
@@ -109,6 +111,40 @@ pub(crate) fn silent_member<T: Grouped>(
         return Ok(Outcome::Ok);
     }
     silence(group, seen, at).into()
+}
+
+/// The members that a report of the `nats` tool marks with `!`, which means offline or not current.
+fn not_current<T: Grouped>(seen: &Seen<'_, T>) -> Option<Suspicion> {
+    let marked = seen.row().ok()?.below::<T::Peer>().filter(|row| Member::of(row).is_err());
+    let marked = marked.filter(|row| row.get(T::Peer::CURRENT).is_ok_and(|current| !current));
+    let names: Vec<SmolStr> = marked.filter_map(|row| row.get(T::Peer::NAME).ok()).collect();
+    let what = if names.len() == 1 { "a replica that is" } else { "replicas that are" };
+    let what = Phrase::from(format!("{what} offline or not current on ")).names(&names);
+    let proof = "`nats stream info` and `nats consumer info` show when each replica was last seen, and its lag";
+    (!names.is_empty()).then(|| Suspicion::new(Verb::HAVE, what, proof))
+}
+
+/// Whether the leader and the members that it calls current are a quorum, whatever is unknown of the others.
+fn most_are_current<T: Grouped>(seen: &Seen<'_, T>) -> bool {
+    let Ok(row) = seen.row() else { return false };
+    let peers = || row.below::<T::Peer>();
+    let current =
+        peers().filter(|peer| peer.get(T::Peer::CURRENT).is_ok_and(|is| is)).count() as u64;
+    let size = T::configured(seen).max(peers().count() as u64 + 1);
+    current > 0 && current + 1 > size / 2
+}
+
+/// That a group has no leader at this moment.
+fn leaderless<T: Grouped>(seen: &Seen<'_, T>) -> Suspicion {
+    let unseen = T::never_seen(seen);
+    let what = match unseen.len() {
+        0 => Phrase::from("no leader"),
+        1 => Phrase::from("no leader, and ").names(&unseen).text(" is not seen"),
+        _ => Phrase::from("no leader, and ").names(&unseen).text(" are not seen"),
+    };
+    let proof = "an election takes seconds: look again in a minute, and run `nats server report jetstream` to \
+                 see which servers answer";
+    Suspicion::new(Verb::HAVE, what, proof)
 }
 
 /// The finding that the leader does not hear some members.
@@ -181,6 +217,7 @@ pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judgi
             let bad = lost(&group.silent, counts, seen.attendance(), at);
             return bad.facts(group.facts).into();
         }
+        Err(_) if most_are_current(seen) => return Ok(Outcome::Ok),
         Err(hidden) => hidden,
     };
     // Without a leader, servers may name nobody but themselves.
@@ -198,8 +235,32 @@ pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judgi
         return lost(&gone, counts, seen.attendance(), at).into();
     }
     let (unseen, is_new) = (size - known, T::is_new(seen));
+    let is_electing = hidden.reason == Reason::Electing;
+    if let Some(answered) = T::answered(seen).filter(|answered| is_electing && *answered < needed) {
+        return too_few_answer(answered, size, needed).facts(T::size_facts(seen)).into();
+    }
+    let hidden = hidden.suspecting(is_electing.then(|| leaderless(seen)));
     let bad = lead.without_leader(hidden, why_leaderless(is_new, size, &gone, unseen), at)?;
     bad.detail("never_seen", unseen).into()
+}
+
+/// The finding that there is no leader, and that too few members answered a request to all servers to elect one.
+fn too_few_answer(answered: u64, size: u64, needed: u64) -> Bad {
+    let step = "start the servers that are missing from the report, or restore their routes";
+    let claim = Claim::new(Verb::HAVE, "lost quorum", step)
+        .detail(format!("{answered} of {size} answer"))
+        .concluded("there is no leader, and the other servers did not answer the `nats` tool");
+    Bad::new(
+        Severity::Critical,
+        claim,
+        format!("{answered} of {size} members answer, {needed} have to"),
+    )
+    .columns(Vec::new())
+    .kind("lost")
+    .detail("silent", Vec::<Value>::new())
+    .detail("size", size)
+    .detail("needed", needed)
+    .detail("never_seen", size.saturating_sub(answered))
 }
 
 /// Judges a group of which no server tells any more.
@@ -223,7 +284,7 @@ pub(crate) fn lost_quorum<T: Grouped>(
     if by.is_empty() && !entries.incomplete {
         return Ok(Outcome::Ended("all its servers answer, and none has it any more"));
     }
-    Err(Hidden { reason: Reason::ServerSilent, by })
+    Err(Hidden::behind_all(Reason::ServerSilent, by))
 }
 
 /// The members of a group whose servers are gone. For how long is not known.

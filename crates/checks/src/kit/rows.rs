@@ -287,7 +287,9 @@ fn as_plain(judged: &Judged) -> Option<Plain> {
     match judged {
         Ok(Outcome::Ok) => Some(Plain::Ok),
         Ok(Outcome::NotApplicable) => Some(Plain::NotApplicable),
-        Err(Hidden { reason, by }) if by.is_empty() => Some(Plain::Unknown(*reason)),
+        Err(Hidden { reason, by, suspicion: None }) if by.is_empty() => {
+            Some(Plain::Unknown(*reason))
+        }
         _ => None,
     }
 }

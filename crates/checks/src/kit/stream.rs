@@ -6,7 +6,7 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use nats_hindsight_model::View;
 use nats_hindsight_model::rows::tables::{JetStream, Peer, Stream, StreamPeer, stream};
-use nats_hindsight_model::rows::{Cell, Declared, Row, Value as _};
+use nats_hindsight_model::rows::{Cell, Column, Declared, Row, Table, Value as _};
 use nats_hindsight_model::streams::{self, StreamKey};
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
@@ -16,6 +16,7 @@ use super::entries::{Entity, Entry, Seen, ToldRow, cite};
 use super::group::{Grouped, without_leader};
 use super::hidden::Hidden;
 use super::identity::Identity;
+use super::member::never_seen;
 use crate::check::{Check, Scan};
 use crate::report::{Severity, Subject};
 use crate::subjects::{seat_of, silent_servers};
@@ -132,9 +133,20 @@ impl Entity for Stream {
         let entry = |(key, stream): (&StreamKey, &streams::Stream)| {
             let told: Vec<ToldRow> = stream.replicas.iter().map(told).collect();
             let candidates = candidates(stream, &told);
+            let rows = || told.iter().filter_map(|told| told.read::<Stream>().ok());
             let configured = stream.replicas.iter().filter_map(streams::Replica::configured);
-            let configured = configured.max().unwrap_or(1);
-            let row = speaker(&candidates, configured, attendance);
+            // JSZ has the configuration only with `config=true`.
+            let listed = || {
+                rows()
+                    .map(|row| listed_members::<_, StreamPeer>(&row, row.text(stream::LEADER)))
+                    .max()
+            };
+            let configured = configured.max().or_else(listed).unwrap_or(1);
+            let row = if candidates.is_empty() {
+                Err(Reason::NotAsked.into())
+            } else {
+                speaker(&candidates, configured, attendance)
+            };
             let named = stream.replicas.iter().flat_map(|replica| &replica.name);
             let silent = stream.silent.iter().map(|silent| &silent.name);
             let mut members: Vec<SmolStr> = named.chain(silent).cloned().collect();
@@ -168,6 +180,7 @@ pub(super) fn silent(view: &View<'_>) -> BTreeSet<Subject> {
     if told.is_empty() && !view.header().asked.endpoints.contains(&Endpoint::JSZ) {
         return BTreeSet::new();
     }
+    let told = &told - &view.servers_without_streams();
     // The reply of a server may also lack accounts, if its capture names a cause for that.
     let cut = view.captures().filter(|one| one.endpoint == Endpoint::JSZ && one.cause().is_some());
     let cut: BTreeSet<&str> = cut.filter_map(|capture| capture.target.as_deref()).collect();
@@ -204,6 +217,10 @@ impl Grouped for Stream {
     fn configured(seen: &Seen<'_, Self>) -> u64 {
         seen.context().configured
     }
+    fn never_seen(seen: &Seen<'_, Self>) -> Vec<SmolStr> {
+        let rows = seen.context().told.iter().filter_map(|told| told.read::<Stream>().ok());
+        never_seen(rows.flat_map(|row| row.below::<StreamPeer>()), seen.attendance())
+    }
 }
 
 fn subject(key: &StreamKey) -> Subject {
@@ -235,7 +252,7 @@ fn candidates<'a>(stream: &'a streams::Stream, told: &'a [ToldRow]) -> Vec<Candi
     let candidate = |(replica, told): (&'a streams::Replica, &'a ToldRow)| {
         let row: Option<Row<'_, Stream>> = told.row.row();
         // A server that has just restarted names itself until it has joined the group again.
-        let joined = row.is_some_and(|row| row.text(stream::GROUP).is_some());
+        let joined = row.is_some_and(|row| has_joined::<_, StreamPeer>(&row, stream::GROUP));
         let alone = replica.configured().is_none_or(|replicas| replicas < 2);
         Candidate {
             told,
@@ -244,7 +261,25 @@ fn candidates<'a>(stream: &'a streams::Stream, told: &'a [ToldRow]) -> Vec<Candi
             since: row.map_or(&Cell::Absent, |row| row.cell(stream::LEADER_SINCE.declared())),
         }
     };
-    stream.replicas.iter().zip(told).map(candidate).collect()
+    // The document of a consumer names its stream and says nothing else of it.
+    let is_described = |(replica, told): &(&streams::Replica, &ToldRow)| {
+        let has_state = told.read::<Stream>().is_ok_and(|row| row.get(stream::MESSAGES).is_ok());
+        has_state || replica.leader().is_some() || replica.configured().is_some()
+    };
+    stream.replicas.iter().zip(told).filter(is_described).map(candidate).collect()
+}
+
+/// Whether a server has joined the Raft group of a stream or consumer. Before 2.10.4 no reply names the group, nor
+/// do the reports of the `nats` tool, so listing the other members shows it as well.
+pub(super) fn has_joined<T: Table, P: Peer>(row: &Row<'_, T>, group: Column<T, SmolStr>) -> bool {
+    row.text(group).is_some() || row.below::<P>().next().is_some()
+}
+
+/// How many members a row shows: those that it lists, and its own server unless that is among them.
+pub(super) fn listed_members<T: Table, P: Peer>(row: &Row<'_, T>, leader: Option<&SmolStr>) -> u64 {
+    let listed = row.below::<P>().count() as u64;
+    // Without a leader, the JetStream API lists all members.
+    if leader.is_some_and(|name| !name.is_empty()) { listed + 1 } else { listed.max(1) }
 }
 
 /// The row whose numbers count: that of the leader. Followers repeat old numbers, so nobody speaks

@@ -4,10 +4,12 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Consumer, consumer};
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen, is_idle, scan,
+};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "OPT_SYS_003",
@@ -27,6 +29,12 @@ static SHARE: Threshold =
 /// Who allows no more than this keeps messages in order, and is at the limit nearly all the time.
 const BY_DESIGN: u64 = 10;
 
+/// Even such a consumer is suspect if it has delivered nothing for so long.
+const IDLE_MS: i64 = 60_000;
+
+/// Number of the columns that are evidence. The others are read only for a single epoch.
+const CITED: usize = 5;
+
 struct AckPendingBuildup;
 
 impl RowCheck for AckPendingBuildup {
@@ -39,6 +47,8 @@ impl RowCheck for AckPendingBuildup {
         consumer::PENDING.declared(),
         consumer::DELIVERED_SEQ.declared(),
         consumer::ACKED.declared(),
+        consumer::DELIVERED_AT.declared(),
+        consumer::NOW.declared(),
     ];
     const TOLD_BY: &'static [&'static str] = &["CONSUMER_006"];
 
@@ -56,12 +66,25 @@ impl RowCheck for AckPendingBuildup {
         if !is_near {
             return Ok(Outcome::Ok);
         } else if before == Some(now) && taken >= most {
-            return stalled(detail(taken, waiting)).into();
+            return stalled(detail(taken, waiting)).columns(Self::COLUMNS[..CITED].to_vec()).into();
         } else if at.context.previous.is_none() {
-            return Err(Reason::FirstEpoch.into());
+            let is_at_limit = taken >= most && (most > BY_DESIGN || is_idle(&row, IDLE_MS));
+            return Err(Hidden::from(Reason::FirstEpoch)
+                .suspecting(is_at_limit.then(|| at_limit(taken, waiting))));
         }
-        if most > BY_DESIGN { slow(detail(taken, waiting)).into() } else { Ok(Outcome::Ok) }
+        if most > BY_DESIGN {
+            slow(detail(taken, waiting)).columns(Self::COLUMNS[..CITED].to_vec()).into()
+        } else {
+            Ok(Outcome::Ok)
+        }
     }
+}
+
+fn at_limit(taken: u64, waiting: u64) -> Suspicion {
+    let what = format!(
+        "at max_ack_pending, with {taken} outstanding acks and {waiting} unprocessed messages"
+    );
+    Suspicion::new(Verb::BE, what, SECOND_LOOK)
 }
 
 fn detail(taken: u64, waiting: u64) -> String {

@@ -64,7 +64,7 @@ pub(super) fn faults(server: &Seen<'_, Health>, about: About) -> Result<Vec<Faul
     let is_listed = !all.is_empty();
     let first = row.get(health::ERROR)?;
     if !is_listed && row.get(health::STATUS)? != "ok" {
-        let (account, stream, consumer) = Default::default();
+        let [account, stream, consumer] = names_in(&first);
         let facts = server.facts(&row, &[health::ERROR.declared()]);
         all.push(Fault {
             about: About::of("", &first),
@@ -81,6 +81,13 @@ pub(super) fn faults(server: &Seen<'_, Health>, about: About) -> Result<Vec<Faul
     });
     all.retain(|fault| fault.about == about);
     if stops { Err(Reason::EarlierError.into()) } else { Ok(all) }
+}
+
+/// Account, stream and consumer in a text such as `JetStream consumer 'APP > ORDERS > billing' is not current`.
+fn names_in(text: &str) -> [SmolStr; 3] {
+    let quoted = text.split_once('\'').and_then(|(_, rest)| rest.split_once('\''));
+    let mut names = quoted.into_iter().flat_map(|(names, _)| names.split(" > "));
+    std::array::from_fn(|_| names.next().unwrap_or_default().into())
 }
 
 impl About {

@@ -245,6 +245,14 @@ impl Claim {
         sure
     }
 
+    /// Its verb and words, for a claim that is only possibly true.
+    pub(crate) fn perhaps(&self) -> (Verb, Phrase) {
+        let forms = [(Verb::BE, "may be"), (Verb::HAVE, "may have"), (Verb::RUN, "may run")];
+        let form =
+            forms.iter().find(|(verb, _)| *verb == self.verb).map_or("may not", |(_, form)| form);
+        (Verb { now: [form; 2], past: [form; 2] }, self.what.clone())
+    }
+
     /// The checks and subjects of which a finding would explain this one.
     #[doc(hidden)]
     pub fn causes(&self) -> &[(&'static str, Subject)] {

@@ -213,4 +213,7 @@ pub struct Evidence {
     pub source: String,
     /// Path to the value.
     pub path: String,
+    /// `file:line` of the value, if it is from a saved reply or from output of the `nats` tool.
+    #[serde(rename = "where", skip_serializing_if = "Option::is_none")]
+    pub where_: Option<String>,
 }

@@ -1,7 +1,8 @@
 //! The report, version 1. Outputs render it and compute nothing.
 //!
 //! Fields are only added. Times are RFC 3339 in UTC with three decimals, and lists have a fixed order.
-//! Apart from `inputs` and the `where` of problems, nothing depends on the names of files or on how
+//! Apart from `inputs`, the `where` of problems and evidence, and saved documents that do not say where they
+//! belong, nothing depends on the names of files or on how
 //! recordings were split, concatenated or piped.
 //!
 //! `cargo xtask docs` makes `docs/report.schema.json` from these types. The comments here are the
@@ -15,6 +16,7 @@ mod overview;
 mod sentence;
 mod severity;
 mod subject;
+mod unproven;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,6 +40,9 @@ pub use overview::{
 pub use sentence::{Piece, Sentence};
 pub use severity::Severity;
 pub use subject::Subject;
+pub use unproven::Unproven;
+
+pub use intake::{FileState, Outcome};
 
 /// Formats a time for a report.
 pub fn rfc3339(time: Timestamp) -> String {
@@ -69,7 +74,7 @@ pub struct Report {
     pub tool: &'static str,
     /// Digest of everything the checks declare.
     pub rules: String,
-    /// The files and streams that were read, sorted by digest, then path.
+    /// All files and streams, whether they were read or not, sorted by digest, then path.
     pub inputs: Vec<Input>,
     /// One entry per system, sorted by label.
     pub systems: Vec<SystemReport>,
@@ -104,7 +109,7 @@ impl Report {
     }
 }
 
-/// One file or stream that was read.
+/// One file or stream, and what became of it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
 pub struct Input {
     /// `sha256:…` of its bytes.
@@ -113,6 +118,32 @@ pub struct Input {
     pub path: String,
     /// `snapshot`, `archive` and so on.
     pub kind: String,
+    /// What it was read as, or why it was not read.
+    #[serde(flatten)]
+    pub outcome: Outcome,
+    /// The files in it, if it is an archive of other inputs.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub entries: Vec<Input>,
+}
+
+impl Input {
+    /// The files that it stands for: those in it, at any depth, or else the input itself.
+    pub fn files(&self) -> Vec<&Self> {
+        let own = (self.kind != "bundle" || self.outcome.state != FileState::Read).then_some(self);
+        own.into_iter().chain(self.entries.iter().flat_map(Self::files)).collect()
+    }
+}
+
+impl From<&intake::Input> for Input {
+    fn from(input: &intake::Input) -> Self {
+        Self {
+            digest: input.digest.clone(),
+            path: input.path.clone(),
+            kind: input.kind.to_owned(),
+            outcome: input.outcome.clone(),
+            entries: input.entries.iter().map(Self::from).collect(),
+        }
+    }
 }
 
 /// A configuration file that was used.
@@ -131,7 +162,7 @@ pub struct Problem {
     pub kind: String,
     /// One sentence.
     pub text: String,
-    /// File and offset.
+    /// File, and offset or line.
     #[serde(rename = "where", skip_serializing_if = "Option::is_none")]
     pub where_: Option<String>,
     /// UUID of the epoch concerned.
@@ -177,6 +208,9 @@ pub struct SystemReport {
     pub range: Option<Vec<[usize; 2]>>,
     /// Findings, worst and newest first.
     pub findings: Vec<Finding>,
+    /// Trouble that the input shows and cannot prove, the most severe first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unproven: Vec<Unproven>,
     /// Judgements that are missing, grouped by check.
     pub unknowns: Vec<Unknown>,
     /// The same judgements, grouped by what causes them to be missing; the cause of most comes first.
@@ -204,8 +238,11 @@ pub struct EpochRow {
     pub index: usize,
     /// UUID.
     pub uuid: String,
-    /// Start.
+    /// Start; `1970-01-01T00:00:00.000Z` if `time_unknown` is true.
     pub time: String,
+    /// Whether no document of the epoch says when it was made.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub time_unknown: bool,
     /// Id of the collector.
     pub collector: String,
     /// Whether the recording is whole and every request got all expected answers.

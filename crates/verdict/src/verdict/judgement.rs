@@ -9,6 +9,7 @@ use smol_str::SmolStr;
 
 use super::fact::Fact;
 use super::reason::Reason;
+use super::suspicion::Suspicion;
 use crate::report::{Claim, Severity, Subject};
 
 /// Where in a sequence a check judges.
@@ -170,6 +171,8 @@ pub struct Judgement {
     pub unseen: Vec<(&'static str, Subject)>,
     #[doc(hidden)]
     pub updated_details: BTreeMap<Subject, Value>,
+    #[doc(hidden)]
+    pub suspicions: Vec<(Arc<Subject>, Suspicion)>,
     /// Why the subjects without a verdict could not be judged, if they may still exist.
     #[doc(hidden)]
     pub others: Option<Reason>,

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use serde_json::Value;
 use smol_str::SmolStr;
 
-use super::{Closing, EpochContext, FindingDraft, Judgement, Plain, Reason, Subjects, Verdict};
+use super::{
+    Closing, EpochContext, FindingDraft, Judgement, Plain, Reason, Subjects, Suspicion, Verdict,
+};
 use crate::report::Subject;
 use crate::settings::{CheckSettings, Threshold};
 
@@ -84,6 +86,12 @@ impl<'a> Judging<'a> {
         hides: Vec<Subject>,
     ) {
         self.add(subject, Verdict::Unknown { reason, hides, closes: None });
+    }
+
+    /// Says what this epoch shows of a subject that cannot be judged. The report names it unless a later epoch
+    /// settles it.
+    pub fn suspect(&mut self, subject: impl Into<Arc<Subject>>, suspicion: Suspicion) {
+        self.judgement.suspicions.push((subject.into(), suspicion));
     }
 
     /// The subject cannot be judged as a whole, but the earlier finding is over.

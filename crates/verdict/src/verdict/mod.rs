@@ -4,6 +4,7 @@ mod fact;
 mod judgement;
 mod judging;
 mod reason;
+mod suspicion;
 mod why;
 
 pub use crate::report::{Claim, Phrase, Verb};
@@ -15,6 +16,7 @@ pub use judgement::{
 pub use judgement::{Plain, Subjects, UNKNOWN};
 pub use judging::Judging;
 pub use reason::Reason;
+pub use suspicion::Suspicion;
 #[doc(hidden)]
 pub use why::Why;
 

@@ -81,11 +81,13 @@ pub enum Reason {
     SharedUrl,
     /// No connection shows whether a server with only a system account requires a login.
     LoginUnproven,
+    /// The verdict depends on digits that the `nats` tool did not print.
+    Rounded,
 }
 
 impl Reason {
     /// All of them.
-    pub const ALL: [Self; 38] = [
+    pub const ALL: [Self; 39] = [
         Self::NotSeen,
         Self::OutOfOrder,
         Self::CheckFailed,
@@ -124,6 +126,7 @@ impl Reason {
         Self::AccountsIncomplete,
         Self::SharedUrl,
         Self::LoginUnproven,
+        Self::Rounded,
     ];
 
     /// Stable name, as in the report.
@@ -167,6 +170,7 @@ impl Reason {
             Self::LeafLimit => "leaf_limit",
             Self::AccountsIncomplete => "accounts_incomplete",
             Self::SharedUrl => "shared_url",
+            Self::Rounded => "rounded",
         }
     }
 
@@ -261,6 +265,7 @@ impl Reason {
                 "a server answered, but its pages of JSZ repeat some accounts and lack others"
             }
             Self::SharedUrl => "an --http URL leads to several servers",
+            Self::Rounded => "the `nats` tool prints sizes rounded, and the missing digits decide",
         }
     }
 
@@ -283,7 +288,11 @@ impl Reason {
                 "allow the system user to request VARZ from every server, or give the --http URL of \
                  every server"
             }
-            Self::FieldUnseen => "look at the reply: another release may name it differently",
+            Self::FieldUnseen => {
+                "if the input is text or an excerpt, ask for the whole reply as JSON; otherwise this release may \
+                 not report the field"
+            }
+            Self::Rounded => "ask for the output of the same command with --json",
             Self::FirstEpoch | Self::Electing | Self::Contradiction | Self::NotMeasured => {
                 "record another epoch"
             }

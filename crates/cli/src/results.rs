@@ -4,14 +4,16 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use nats_hindsight_files::{Access, Inputs, NewFile, commit_all};
-use nats_hindsight_model::intake::Intake;
+use nats_hindsight_model::intake::{FileState, Intake};
 
 use crate::error::CliError;
 
 /// The files that a recording was read from, including those that could not be read.
 pub(crate) fn recorded_in(intake: &Intake) -> impl Iterator<Item = PathBuf> {
     let unread = intake.problems.iter().filter_map(|problem| problem.where_.as_ref());
-    intake.inputs.iter().map(|input| &input.path).chain(unread).map(PathBuf::from)
+    // A report that an earlier run wrote beside the recording may be replaced.
+    let evidence = intake.inputs.iter().filter(|input| input.outcome.state != FileState::Ignored);
+    evidence.map(|input| &input.path).chain(unread).map(PathBuf::from)
 }
 
 /// Refuses destinations that are inputs of this run.

@@ -1,6 +1,7 @@
 //! The outputs. All of them render the same report and compute nothing.
 
 pub mod csv;
+mod files;
 pub mod github;
 pub mod html;
 pub mod json;

@@ -14,7 +14,16 @@ pub fn render(report: &Report) -> String {
         draw(&mut text, system);
     }
     for problem in &report.problems {
-        let _ = writeln!(text, "- Problem with the input: {}", code(&problem.text));
+        let place = problem.where_.as_ref().map(|place| format!(" in {}", code(place)));
+        let _ = writeln!(
+            text,
+            "- Problem with the input{}: {}",
+            place.unwrap_or_default(),
+            code(&problem.text)
+        );
+    }
+    if let Some(counts) = crate::files::counts(&report.inputs) {
+        let _ = writeln!(text, "- Files: {counts}");
     }
     text
 }
@@ -36,6 +45,9 @@ fn draw(text: &mut String, system: &SystemReport) {
         item("How sure", &format!("{}: {}", sure.level.replace('_', " "), code(&sure.because)));
     }
     item("Do first", &prose(&headline.first_step));
+    for one in &system.unproven {
+        item("Not proven", &format!("{}. To prove it: {}", prose(&one.says), prose(&one.proof)));
+    }
     let not_seen: Vec<String> = headline.not_seen.iter().map(prose).collect();
     item("Not seen", &not_seen.join(". "));
     item("Judged", &prose(&headline.judged));

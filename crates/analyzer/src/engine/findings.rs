@@ -80,6 +80,7 @@ fn evidence(fact: Fact, epoch: usize) -> Evidence {
         endpoint: fact.endpoint,
         source: fact.source,
         path: fact.path,
+        where_: None,
     }
 }
 

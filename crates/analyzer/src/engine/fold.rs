@@ -11,6 +11,7 @@ use super::numbers::{Number, Numbers};
 use super::options::{Checks, Options};
 use super::overview::{Histories, Joins};
 use super::roll::{Blame, Lack, Presence, RollCall};
+use super::suspicions::Suspicions;
 use super::unknowns::{Cause, Unknowns};
 use crate::check::Check;
 use crate::report::{CheckTotals, Pause, Subject, is_gap};
@@ -59,6 +60,7 @@ pub(super) struct Fold<'a> {
     pub(super) unseen: BTreeMap<(usize, &'static str), WithoutFacet>,
     /// Names of accounts and users, by id.
     pub(super) names: BTreeMap<SmolStr, SmolStr>,
+    pub(super) suspicions: Suspicions,
     pub(super) histories: Histories,
     pub(super) pauses: Vec<Pause>,
     /// How much of the system each epoch shows. Most epochs share theirs with the one before.
@@ -88,6 +90,7 @@ impl<'a> Fold<'a> {
             exceptions: BTreeMap::new(),
             unseen: BTreeMap::new(),
             names: BTreeMap::new(),
+            suspicions: Suspicions::default(),
             histories: Histories::default(),
             pauses: Vec::new(),
             presences: Vec::new(),
@@ -102,9 +105,13 @@ impl<'a> Fold<'a> {
         (check, track): (usize, usize),
         context: &EpochContext,
         roll: &RollCall,
-        judgement: Judgement,
+        mut judgement: Judgement,
     ) {
         let epoch = context.epoch;
+        let (accepted, code) = (&self.options.settings.exceptions, self.checks[check].code);
+        let worst = (self.checks[check].severity, context.time);
+        judgement.suspicions.retain(|(subject, _)| accepted.accept(code, subject, worst).is_none());
+        self.suspicions.add(check, epoch, &mut judgement);
         let severity = self.options.settings.severities.get(self.checks[check].code).copied();
         let time = context.time;
         let placed = PlacedVerdict {

@@ -141,6 +141,7 @@ impl<'a> Follower<'a> {
             events: Vec::new(),
             epochs: vec![last.clone()],
             findings: self.findings(),
+            unproven: Vec::new(),
             unknowns: Vec::new(),
             blind: Vec::new(),
             exceptions: Vec::new(),

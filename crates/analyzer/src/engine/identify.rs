@@ -34,6 +34,9 @@ pub(super) fn epochs(intake: &Intake, pool: &ThreadPool) -> Vec<Identity> {
 
 fn epochs_of_run(intake: &Intake, run: &[usize]) -> Vec<Identity> {
     let read = |at: &usize| identity(&intake.epochs[*at]);
+    if intake.epochs[run[0]].is_saved() {
+        return saved_run(run.par_iter().map(read).collect());
+    }
     let [first, between @ .., last] = run else { return run.iter().map(read).collect() };
     let (first, last) = rayon::join(|| read(first), || read(last));
     let ids: BTreeSet<&str> = first.servers.iter().map(|process| process.id.as_str()).collect();
@@ -52,6 +55,13 @@ fn epochs_of_run(intake: &Intake, run: &[usize]) -> Vec<Identity> {
         between.par_iter().map(read).collect()
     };
     [first].into_iter().chain(between).chain([last]).collect()
+}
+
+/// The intake has already found that these epochs are of one system, even if each shows another of its servers.
+fn saved_run(identities: Vec<Identity>) -> Vec<Identity> {
+    let all: BTreeSet<&Process> = identities.iter().flat_map(|one| one.servers.iter()).collect();
+    let servers: Arc<[Process]> = all.into_iter().cloned().collect();
+    identities.into_iter().map(|one| Identity { servers: Arc::clone(&servers), ..one }).collect()
 }
 
 /// Reads as few endpoints as possible: STATSZ is small and names most servers.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
+use std::sync::OnceLock;
 
 use jiff::Timestamp;
 use nats_hindsight_model::decode::DecodeCache;
@@ -12,9 +13,10 @@ use rayon::ThreadPool;
 
 use super::observe::observe;
 use super::options::{Checks, Options};
+use super::overview::Unread;
 use super::prefetch::Prefetch;
 use super::timeline::{Judged, Timeline, Track};
-use super::{Progress, Stopped};
+use super::{Progress, Stopped, places};
 use crate::check::Check;
 use crate::pace::Pace;
 use crate::verdict::EpochContext;
@@ -32,6 +34,8 @@ pub(super) struct Job<'a> {
     pub(super) checks: &'a Checks,
     pub(super) pool: &'a ThreadPool,
     pub(super) progress: &'a Progress<'a>,
+    /// Made once the first system is judged: the list of inputs waits for their digests.
+    pub(super) unread: &'a OnceLock<Unread>,
 }
 
 impl Job<'_> {
@@ -76,7 +80,13 @@ impl Job<'_> {
         // Freeing these takes a while, so another thread does it while the report is made.
         let states = timeline.take_states();
         self.pool.spawn(move || drop((cache, states)));
-        judged.map(|()| timeline.finish(epochs, self.pool))
+        judged?;
+        let unread = self.unread.get_or_init(|| Unread::of(self.intake));
+        let mut judged = timeline.finish(epochs, unread, self.pool);
+        let indexes: Vec<_> =
+            system.epochs.iter().map(|(at, _)| &self.intake.epochs[*at]).collect();
+        places::complete(&mut judged.report, &indexes);
+        Ok(judged)
     }
 
     /// How many epochs are observed ahead: for each thread one in the making and one that waits. More

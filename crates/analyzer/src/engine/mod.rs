@@ -10,6 +10,7 @@
 //! | `follow` | does it for epochs that come one by one |
 //! | `roll` | finds out which servers answered, and why others are missing |
 //! | `timeline` | lets the checks judge these facts, one epoch after the other |
+//! | `rounding`, `suspicions` | keep what rounded numbers do not decide, and what one epoch cannot prove |
 //! | `fold` | turns verdicts into intervals, by the `numbers` of their subjects |
 //! | `report` | makes the report of a system from its intervals and gaps |
 //!
@@ -29,17 +30,21 @@ mod numbers;
 mod observe;
 mod options;
 mod overview;
+mod places;
 mod prefetch;
 mod range;
 mod report;
 mod roll;
+mod rounding;
 mod stale;
+mod suspicions;
 mod timeline;
 mod unknowns;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
+use std::sync::OnceLock;
 
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_model::order::Order as _;
@@ -153,7 +158,9 @@ fn each_judged(
     let pool = pool(options.threads)?;
     let checks = options.selected();
     let (systems, grouping) = systems::group(&identify::epochs(intake, &pool));
-    let job = judge::Job { intake, options, checks: &checks, pool: &pool, progress };
+    let unread = OnceLock::new();
+    let job =
+        judge::Job { intake, options, checks: &checks, pool: &pool, progress, unread: &unread };
     let mut done = 0;
     for system in &systems {
         if each(job.judge(system, &mut done)?).is_break() {
@@ -217,15 +224,7 @@ fn worst_first(systems: &[SystemReport]) -> Vec<String> {
 }
 
 fn inputs(intake: &Intake) -> Vec<Input> {
-    let mut inputs: Vec<Input> = intake
-        .inputs
-        .iter()
-        .map(|input| Input {
-            digest: input.digest.clone(),
-            path: input.path.clone(),
-            kind: input.kind.to_owned(),
-        })
-        .collect();
+    let mut inputs: Vec<Input> = intake.inputs.iter().map(Input::from).collect();
     inputs.order();
     inputs
 }

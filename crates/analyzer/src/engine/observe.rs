@@ -26,6 +26,8 @@ pub(super) struct Observed {
     pub(super) epoch: EpochSummary,
     /// The output of each selected check, in their order.
     pub(super) outputs: Vec<CheckOutput>,
+    /// The same with the least and the greatest usage that rounded numbers allow, if the epoch has any.
+    pub(super) bounds: Option<[Vec<CheckOutput>; 2]>,
     /// The servers and services, for the overview.
     pub(super) joins: Joins,
     /// How the requests went.
@@ -43,6 +45,9 @@ pub(super) struct EpochSummary {
     pub(super) uuid: String,
     pub(super) collector: String,
     pub(super) time: jiff::Timestamp,
+    pub(super) time_unknown: bool,
+    /// Whether it is made of saved documents.
+    pub(super) is_saved: bool,
     pub(super) complete: bool,
     pub(super) digest: String,
     pub(super) context: EpochContext,
@@ -93,8 +98,10 @@ pub(super) fn observe(
         // If all threads have an epoch of their own, they would only wait for each other's joins.
         (checks.iter().map(run).collect(), of_most())
     };
+    let of_bound = |bound| observe(bound, checks, settings, &context, cache).outputs;
     let observed = Observed {
         outputs,
+        bounds: index.bounds().map(|both| both.each_ref().map(of_bound)),
         joins: of_most,
         requests: Requests::of(&epoch, &wanted),
         gaps: CollectorGaps::of(&epoch, index.was_interrupted(&epoch)),
@@ -152,6 +159,8 @@ fn summarize(index: &EpochIndex, epoch: &Epoch, context: EpochContext) -> EpochS
         uuid: index.uuid.clone(),
         collector: epoch.header.collector.id.clone(),
         time: epoch.time(),
+        time_unknown: index.is_time_unknown(),
+        is_saved: index.is_saved(),
         complete: epoch.complete(),
         digest: epoch.digest.clone(),
         context,

@@ -1,7 +1,7 @@
 //! Makes the report of one system from everything that the checks said.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::order::Order as _;
 use rayon::ThreadPool;
@@ -10,12 +10,13 @@ use smol_str::SmolStr;
 use super::findings::{Epochs, findings};
 use super::fold::Fold;
 use super::intervals::Intervals;
-use super::overview::{self, Caveat};
+use super::overview::{self, Caveat, Unread};
 use super::range::Range;
 use super::unknowns::MAX_SUBJECTS;
 use crate::report::{
     CoverageRow, EpochRow, Exception, Finding, Headline, Subject, SystemReport, Unseen,
 };
+use crate::verdict::UNKNOWN;
 
 impl Fold<'_> {
     pub(super) fn into_report(
@@ -23,6 +24,7 @@ impl Fold<'_> {
         system: String,
         epochs: Vec<EpochRow>,
         coverage: Vec<CoverageRow>,
+        unread: &Unread,
         pool: &ThreadPool,
     ) -> SystemReport {
         for (totals, intervals) in self.totals.iter_mut().zip(&self.intervals) {
@@ -31,10 +33,16 @@ impl Fold<'_> {
         let range = Range::of(self.options, &epochs);
         let covered = range.runs(&(0..epochs.len()).collect());
         let is_whole = covered == [[0, epochs.len().saturating_sub(1)]];
+        let assets = self.judged_without_servers(epochs.len().saturating_sub(1));
         let mut report = SystemReport {
             system,
             range: (!is_whole && !epochs.is_empty()).then(|| covered.clone()),
             findings: self.findings(&epochs, &range),
+            unproven: self.suspicions.report(
+                &self.checks,
+                |epoch| covered.iter().any(|[from, to]| (*from..=*to).contains(&epoch)),
+                |subject| show_name(subject, &self.names),
+            ),
             unknowns: self.unknowns.by_check(&self.checks, &self.numbers, &range),
             blind: self.unknowns.by_cause(&self.checks, &self.numbers, &range),
             exceptions: self.exceptions(&range),
@@ -53,8 +61,21 @@ impl Fold<'_> {
         pool.spawn(move || drop(rest));
         show_names(&mut report, &self.names);
         let caveat = covered.last().map(|[_, last]| Caveat::of(&report, &self.presences, *last));
-        overview::complete(&mut report, &caveat.unwrap_or_default());
+        overview::complete(&mut report, &caveat.unwrap_or_default().with(unread, assets));
         report
+    }
+
+    /// The streams and consumers that an epoch without any server could judge.
+    fn judged_without_servers(&self, epoch: usize) -> Vec<Subject> {
+        if self.presences.last().is_none_or(|presence| presence.checked > 0) {
+            return Vec::new();
+        }
+        let is_judged = |_, of: &Intervals| of.verdict_in(epoch).is_some_and(|it| it != UNKNOWN);
+        let judged = self.intervals.iter().flat_map(|intervals| intervals.those(&is_judged));
+        let assets = judged.map(|number| self.numbers.subject(number));
+        let assets =
+            assets.filter(|it| matches!(it, Subject::Stream { .. } | Subject::Consumer { .. }));
+        assets.collect::<BTreeSet<_>>().into_iter().cloned().collect()
     }
 
     fn findings(&mut self, epochs: &[EpochRow], range: &Range) -> Vec<Finding> {

@@ -14,7 +14,9 @@ use super::coverage::Coverage;
 use super::fold::{Fold, VerdictRow};
 use super::observe::{CheckOutput, EpochSummary, Observed};
 use super::options::{Checks, Options};
+use super::overview::Unread;
 use super::roll::RollCall;
+use super::rounding;
 use crate::check::{Check, Opaque, Scan};
 use crate::pace::Pace;
 use crate::report::{EpochRow, Problem, SystemReport, rfc3339};
@@ -45,6 +47,8 @@ pub(super) struct Timeline<'a> {
 pub(super) struct Track {
     /// The state of each check that follows the sequence.
     states: Vec<Option<Opaque>>,
+    /// The same for the two bounds of rounded numbers, once an epoch has had any.
+    bounds: Option<[Vec<Option<Opaque>>; 2]>,
     clocks: Clocks,
     /// Remembers the servers of earlier epochs, for the roll call.
     tracker: ClusterTracker,
@@ -53,15 +57,19 @@ pub(super) struct Track {
     pace: Pace,
 }
 
+fn first_states(checks: &[&'static Check]) -> Vec<Option<Opaque>> {
+    let state = |check: &&Check| match &check.scan {
+        Scan::Follow(follow) => Some((follow.start)()),
+        Scan::Epoch(_) => None,
+    };
+    checks.iter().map(state).collect()
+}
+
 impl Track {
     pub(super) fn new(checks: &[&'static Check], pace: Pace) -> Self {
-        let state = |check: &&Check| match &check.scan {
-            Scan::Follow(follow) => Some((follow.start)()),
-            Scan::Epoch(_) => None,
-        };
-        let states = checks.iter().map(state).collect();
         Self {
-            states,
+            states: first_states(checks),
+            bounds: None,
             clocks: Clocks::default(),
             tracker: ClusterTracker::default(),
             last: None,
@@ -121,7 +129,8 @@ impl<'a> Timeline<'a> {
 
     /// Lets all checks judge the next epoch.
     pub(super) fn judge(&mut self, observed: Observed, track: usize) -> EpochRow {
-        let Observed { epoch, outputs, joins, requests, gaps, replies, problems } = observed;
+        let Observed { epoch, outputs, bounds, joins, requests, gaps, replies, problems } =
+            observed;
         let context = epoch.context;
         self.add_problems(&problems, &epoch);
         self.coverage.add(context.epoch, &requests);
@@ -137,7 +146,7 @@ impl<'a> Timeline<'a> {
         let servers = census.map(|census| &**census).zip(clusters.as_deref());
         let roll = RollCall::of(replies, servers, context.time);
         // Checks do not depend on each other, so they judge in parallel.
-        let judgements: Vec<Option<Judgement>> = outputs
+        let mut judgements: Vec<Option<Judgement>> = outputs
             .into_par_iter()
             .zip(&mut track_state.states)
             .zip(&*self.checks)
@@ -149,6 +158,18 @@ impl<'a> Timeline<'a> {
                 Some(judgement)
             })
             .collect();
+        if let Some(bounds) = bounds {
+            self.keep_decided(&mut judgements, bounds, track, context);
+        }
+        if epoch.is_saved {
+            // An excerpt lacks most settings, and the entry of its file already says what it is.
+            judgements
+                .iter_mut()
+                .flatten()
+                .for_each(|it| it.problems.retain(|(kind, _)| *kind != "unreadable_setting"));
+        } else {
+            self.fold.suspicions.clear();
+        }
         for (check, judgement) in judgements.into_iter().enumerate() {
             match judgement {
                 Some(judgement) => self.add((check, track), &context, &roll, judgement),
@@ -161,9 +182,32 @@ impl<'a> Timeline<'a> {
             index: context.epoch,
             uuid: epoch.uuid,
             time: rfc3339(epoch.time),
+            time_unknown: epoch.time_unknown,
             collector: epoch.collector,
             complete: epoch.complete,
             digest: epoch.digest,
+        }
+    }
+
+    /// Judges the bounds of an epoch with rounded numbers, and keeps the verdicts on which they agree.
+    fn keep_decided(
+        &mut self,
+        judgements: &mut [Option<Judgement>],
+        [least, most]: [Vec<CheckOutput>; 2],
+        track: usize,
+        context: EpochContext,
+    ) {
+        let (checks, options) = (&*self.checks, self.options);
+        let states = self.tracks[track].bounds.get_or_insert_with(|| [checks; 2].map(first_states));
+        for (at, outputs) in least.into_iter().zip(most).enumerate() {
+            let mut judge = |bound: usize, output| {
+                judgement(checks[at], options, output, states[bound][at].as_mut(), context)
+            };
+            if let (Some(printed), Some(least), Some(most)) =
+                (&mut judgements[at], judge(0, outputs.0), judge(1, outputs.1))
+            {
+                rounding::keep_decided(printed, [least, most]);
+            }
         }
     }
 
@@ -190,12 +234,17 @@ impl<'a> Timeline<'a> {
     }
 
     /// The report on these epochs, which are all that were judged.
-    pub(super) fn finish(mut self, epochs: Vec<EpochRow>, pool: &ThreadPool) -> Judged {
+    pub(super) fn finish(
+        mut self,
+        epochs: Vec<EpochRow>,
+        unread: &Unread,
+        pool: &ThreadPool,
+    ) -> Judged {
         let mut verdicts = self.fold.take_log();
         for row in &mut verdicts {
             row.system.clone_from(&self.label);
         }
-        let report = self.fold.into_report(self.label, epochs, self.coverage.rows(), pool);
+        let report = self.fold.into_report(self.label, epochs, self.coverage.rows(), unread, pool);
         Judged { report, problems: self.problems, verdicts }
     }
 }

@@ -26,8 +26,11 @@ pub struct EpochSurvey {
     pub uuid: String,
     /// Label of the system as it was recorded.
     pub system: String,
-    /// Start.
+    /// Start; `1970-01-01T00:00:00.000Z` if `time_unknown` is true.
     pub time: String,
+    /// Whether no document of the epoch says when it was made.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub time_unknown: bool,
     /// Release of the collector, or of the tool that made the archive.
     pub collector: String,
     /// Version of the snapshot format, or the name of another format.
@@ -85,6 +88,7 @@ pub(super) fn survey(index: usize, at: &EpochIndex) -> (EpochSurvey, Vec<Problem
         uuid: at.uuid.clone(),
         system: at.head.system.clone(),
         time: rfc3339(at.start()),
+        time_unknown: at.is_time_unknown(),
         collector: at.head.collector.version.clone(),
         format: at.head.format.version.clone(),
         whole: epoch.whole,

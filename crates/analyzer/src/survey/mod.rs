@@ -27,7 +27,7 @@ use crate::report::{BlindSpot, Unknown};
 /// Everything `inspect` shows.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Survey {
-    /// The files and streams that were read.
+    /// All files and streams, whether they were read or not.
     pub inputs: Vec<Input>,
     /// Epochs in order of their start.
     pub epochs: Vec<EpochSurvey>,

@@ -64,7 +64,8 @@ fn not_judged(report: &Report) -> Option<String> {
         .iter()
         .flat_map(|system| &system.checks)
         .any(|check| check.ok + check.finding + check.not_applicable > 0);
-    (!evaluated).then(|| {
+    let shows_trouble = report.systems.iter().any(|system| !system.unproven.is_empty());
+    (!evaluated && !shows_trouble).then(|| {
         "no check had enough data; the report says what is missing and how to record it".into()
     })
 }

@@ -76,7 +76,7 @@ fn evidence(system: &SystemReport, finding: &Finding) -> Markup {
                     td { (plain::shown(&label(&fact.name))) }
                     td { b { (value(&fact.name, &fact.value)) } }
                     td { (plain::shown(&fact.endpoint)) " of " (name(&fact.source)) }
-                    td { (time(fact)) }
+                    td { @if let Some(place) = &fact.where_ { (name(place)) } @else { (time(fact)) } }
                 }
             }
         }

@@ -127,6 +127,7 @@ fn page_of(report: &Report, system: &SystemReport, at: usize, changes: &[Changed
             (histories::services(system, &axis))
             (bars::legend())
             (changes::list(system, &changes))
+            (notes::unproven(system))
             (notes::not_seen(system, at))
             (notes::exceptions(system))
             (notes::checked(system))

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use super::name;
+use super::{name, says};
 use crate::subject;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{BlindSpot, Report, SystemReport};
@@ -133,17 +133,32 @@ pub(super) fn problems(report: &Report) -> Markup {
     }
 }
 
+/// What the input shows and cannot prove.
+pub(super) fn unproven(system: &SystemReport) -> Markup {
+    html! {
+        @if !system.unproven.is_empty() {
+            h3 class="title" { "Shown but not proven" }
+            ul {
+                @for one in system.unproven.iter().take(LISTED) {
+                    li { (says(&one.says.capitalized())) ". " span class="soft" { "To prove it: " (says(&one.proof)) } }
+                }
+            }
+        }
+    }
+}
+
 pub(super) fn made_from(report: &Report) -> Markup {
+    let files = crate::files::listed(&report.inputs);
     html! {
         details class="note" {
             summary { "Made from" }
             p { "hindsight " (report.tool) ", rules " code { (report.rules) } }
             table {
-                @for input in report.inputs.iter().take(LISTED) {
-                    tr { td { (name(&input.path)) } td { (input.kind) } td { code { (input.digest) } } }
+                @for file in files.iter().take(LISTED) {
+                    tr { td { (name(file.path)) } td { (file.state) ": " (plain::shown(&file.outcome.to_string())) } td { code { (file.digest) } } }
                 }
             }
-            @if report.inputs.len() > LISTED { p class="soft" { (report.inputs.len() - LISTED) " more in the JSON report" } }
+            @if files.len() > LISTED { p class="soft" { (files.len() - LISTED) " more in the JSON report" } }
             @if !report.parameters.is_empty() {
                 p { @for (key, value) in &report.parameters { code { (key) "=" (value) } " " } }
             }

@@ -179,6 +179,13 @@ fn evidence(canvas: &mut Canvas, finding: &Finding) {
 }
 
 fn fact_in_words(fact: &Evidence) -> String {
+    if let Some(place) = &fact.where_ {
+        return format!(
+            "{} {} ({place})",
+            fact.name.replace('_', " "),
+            scalar(&fact.name, &fact.value)
+        );
+    }
     format!(
         "{} {} ({} of {}, epoch {}{}{})",
         fact.name.replace('_', " "),

@@ -5,8 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::canvas::{COLUMNS, Canvas, Tone, wrap};
 use nats_hindsight_analyzer::pace::Pace;
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{EpochRow, Report, Severity, SystemReport, runs};
-use nats_hindsight_analyzer::words::{between, clock, count, duration_ms, epochs};
+use nats_hindsight_analyzer::report::{
+    EpochRow, FileState, Input, Report, Severity, SystemReport, runs,
+};
+use nats_hindsight_analyzer::words::{between, clock, count, duration_ms, epochs, is_unknown};
 
 /// Ends the list of missing data if it does not fit.
 const MORE: &str = " ... (more below)";
@@ -49,9 +51,12 @@ fn inputs(report: &Report) -> String {
         [only] => format!("of system {}", plain::cut(&only.system, 28)),
         several => format!("of {} systems", several.len()),
     };
+    let files = report.inputs.iter().flat_map(Input::files);
+    let read =
+        files.filter(|file| matches!(file.outcome.state, FileState::Read | FileState::PartlyRead));
     let text = format!(
         "Read {}: {} {system}, by",
-        count(report.inputs.len(), "file", "files"),
+        count(read.count(), "file", "files"),
         count(total, "epoch", "epochs"),
     );
     match collectors.first() {
@@ -66,7 +71,8 @@ fn inputs(report: &Report) -> String {
 
 fn time_range(report: &Report) -> String {
     let times = || report.systems.iter().flat_map(|system| &system.epochs).map(|epoch| &epoch.time);
-    match (times().min(), times().max()) {
+    match (times().filter(|time| !is_unknown(time)).min(), times().max()) {
+        (_, Some(to)) if is_unknown(to) => "At an unknown time.".to_owned(),
         (Some(from), Some(to)) if from == to => format!("At {} UTC.", clock(from)),
         (Some(from), Some(to)) => {
             let duration =

@@ -3,6 +3,7 @@
 mod canvas;
 mod checked;
 mod details;
+mod files;
 mod finding;
 mod head;
 mod ledger;
@@ -32,6 +33,7 @@ pub fn render(report: &Report, style: bool) -> String {
     for system in &report.systems {
         draw_system(&mut canvas, system, report);
     }
+    files::files(&mut canvas, &report.inputs);
     let epochs = || report.systems.iter().flat_map(|system| &system.epochs);
     problems::problems(&mut canvas, &report.problems, |uuid| {
         epochs().find(|epoch| epoch.uuid == uuid).map(|epoch| epoch.index)
@@ -65,6 +67,7 @@ fn draw_system(canvas: &mut Canvas, system: &SystemReport, report: &Report) {
     for code in ledgers {
         ledger::draw(canvas, entries.iter().copied().filter(|entry| entry.code == code).collect());
     }
+    not_known::unproven(canvas, &system.unproven);
     not_known::missing(canvas, &system.blind);
     not_known::unseen(canvas, &system.unseen);
     checked::exceptions(canvas, &system.exceptions);

@@ -2,7 +2,7 @@
 
 use super::canvas::{Canvas, Tone};
 use crate::subject::name;
-use nats_hindsight_analyzer::report::{BlindSpot, Subject, Unseen};
+use nats_hindsight_analyzer::report::{BlindSpot, Subject, Unproven, Unseen};
 use nats_hindsight_analyzer::words::{count, epochs, first_of};
 
 /// Names listed before the rest is only counted.
@@ -53,4 +53,16 @@ fn subjects(canvas: &mut Canvas, subjects: &[Subject], count: usize) {
     let more = count.saturating_sub(names.len());
     let more = if more > 0 { format!(" and {more} more") } else { String::new() };
     canvas.labelled(4, "about", &format!("{}{more}", names.join(", ")));
+}
+
+/// What the input shows and cannot prove, each with what would prove it.
+pub(super) fn unproven(canvas: &mut Canvas, all: &[Unproven]) {
+    if all.is_empty() {
+        return;
+    }
+    canvas.heading("Shown but not proven");
+    for one in all {
+        canvas.paragraph(2, &format!("{} ({})", one.says.capitalized(), one.code));
+        canvas.labelled(4, "to prove", &one.proof.to_string());
+    }
 }

@@ -1,12 +1,12 @@
 //! The first screen: what is wrong, since when, how sure, what to do first, and what was not seen.
 
 use super::canvas::{COLUMNS, Canvas, Tone, wrap};
-use super::{head, problems};
+use super::{files, head, problems};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{
-    Event, EventRow, Headline, Line, Mark, Report, Severity, SystemReport,
+    Event, EventRow, Headline, Line, Mark, Report, Severity, SystemReport, Unproven,
 };
-use nats_hindsight_analyzer::words::{count, minute_beside, severities, time_range};
+use nats_hindsight_analyzer::words::{count, is_unknown, minute_beside, severities, time_range};
 
 /// Lines of a screen. Rows of findings that do not fit are counted.
 const LINES: usize = 40;
@@ -14,6 +14,8 @@ const LINES: usize = 40;
 const INFOS: usize = 6;
 /// Most rows below the cause of an event.
 const EFFECTS: usize = 6;
+/// Most rows of what is not proven.
+const UNPROVEN: usize = 3;
 /// Most systems listed. Further ones are counted.
 const SYSTEMS: usize = 30;
 /// With more systems than this, each has one line.
@@ -30,7 +32,10 @@ pub fn overview(report: &Report, style: bool, columns: usize) -> String {
     let problems = problems.into_text();
     let mut canvas = canvas();
     match report.systems.as_slice() {
-        [] => head::draw(&mut canvas, report),
+        [] => {
+            head::draw(&mut canvas, report);
+            files::files(&mut canvas, &report.inputs);
+        }
         [system] => {
             let room = LINES.saturating_sub(problems.lines().count());
             draw_system(&mut canvas, report, system, room);
@@ -48,7 +53,9 @@ fn draw_system(canvas: &mut Canvas, report: &Report, system: &SystemReport, room
         canvas.paragraph(0, &headline.also.to_string());
     }
     canvas.blank();
-    for (label, text) in rows(headline) {
+    for (label, text) in
+        rows(headline).into_iter().chain(unproven(system)).chain(file_counts(report))
+    {
         canvas.labelled(0, label, &text);
     }
     let footer = wrap(&footer(report, system), canvas.columns());
@@ -80,6 +87,23 @@ fn rows(headline: &Headline) -> Vec<(&'static str, String)> {
         ("do first", headline.first_step.to_string()),
         not_seen,
     ]
+}
+
+/// What is not proven, as far as the headline does not name it.
+fn unproven(system: &SystemReport) -> impl Iterator<Item = (&'static str, String)> {
+    let is_told = |one: &&Unproven| {
+        system.headline.first_step == one.proof && system.unproven.first() == Some(one)
+    };
+    let others: Vec<&Unproven> = system.unproven.iter().filter(|one| !is_told(one)).collect();
+    let more =
+        (others.len() > UNPROVEN).then(|| format!("and {} more: --full", others.len() - UNPROVEN));
+    let rows = others.into_iter().take(UNPROVEN).map(|one| one.says.to_string()).chain(more);
+    rows.enumerate().map(|(at, text)| (if at == 0 { "unproven" } else { "" }, text))
+}
+
+fn file_counts(report: &Report) -> Option<(&'static str, String)> {
+    crate::files::counts(&report.inputs)
+        .map(|counts| ("files", format!("{counts}; --full lists them")))
 }
 
 fn footer(report: &Report, system: &SystemReport) -> String {
@@ -196,6 +220,9 @@ impl Row<'_> {
 
 /// When it last ended, was last seen, or last began if it is open.
 fn when(line: &Line, end: &str) -> String {
+    if is_unknown(&line.since.time) {
+        return if line.until.is_some() { "over" } else { "" }.to_owned();
+    }
     if let Some(until) = &line.until {
         return format!("until {}", minute_beside(&until.time, end));
     }
@@ -251,6 +278,9 @@ fn draw_headlines(canvas: &mut Canvas, report: &Report, systems: &[SystemReport]
     }
     canvas.rest(systems.len(), SYSTEMS, "systems");
     canvas.blank();
+    if let Some((label, text)) = file_counts(report) {
+        canvas.labelled(0, label, &text);
+    }
     canvas.paragraph(0, "One of them: --system NAME. All findings: --full.");
 }
 

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::canvas::{Canvas, Tone};
 use super::table::Table;
-use super::{matrix, not_known, problems, streams};
-use nats_hindsight_analyzer::report::{Problem, runs};
+use super::{files, matrix, not_known, problems, streams};
+use nats_hindsight_analyzer::report::{Input, Problem, runs};
 use nats_hindsight_analyzer::survey::{Blind, EpochSurvey, ServerSurvey, Survey, SystemUnknown};
 use nats_hindsight_analyzer::words::{self, clock, count};
 
@@ -36,19 +36,16 @@ pub fn survey(survey: &Survey, style: bool) -> String {
 fn inputs(canvas: &mut Canvas, survey: &Survey) {
     let damaged = survey.epochs.iter().filter(|epoch| !epoch.whole).count();
     let partial = survey.epochs.iter().filter(|epoch| epoch.whole && !epoch.complete).count();
+    let inputs: Vec<Input> = survey.inputs.iter().map(Input::from).collect();
+    let counts = crate::files::counts(&inputs).map(|counts| format!(" ({counts})"));
     let head = format!(
-        "{}, {}: {damaged} cut or damaged, {partial} with missing answers.",
-        count(survey.inputs.len(), "file", "files"),
+        "{}{}, {}: {damaged} cut or damaged, {partial} with missing answers.",
+        count(inputs.iter().flat_map(Input::files).count(), "file", "files"),
+        counts.unwrap_or_default(),
         count(survey.epochs.len(), "epoch", "epochs"),
     );
     canvas.paragraph(0, &head);
-    canvas.heading("Files");
-    let shown = &survey.inputs[..survey.inputs.len().min(ROWS)];
-    for input in shown {
-        let size = format!("{:>12} bytes  {:<9} ", input.bytes, input.kind);
-        canvas.line(2, &[(Tone::Faint, &size), (Tone::Plain, &input.path)]);
-    }
-    canvas.rest(survey.inputs.len(), ROWS, "in the JSON output");
+    files::files(canvas, &inputs);
 }
 
 fn epochs(canvas: &mut Canvas, epochs: &[EpochSurvey]) {

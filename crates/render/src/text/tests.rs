@@ -70,6 +70,7 @@ fn finding() -> Finding {
             epoch: 5,
             endpoint: "VARZ".into(),
             source: "a4".into(),
+            where_: None,
             path: "data.version".into(),
         }],
         omitted: 9,
@@ -84,6 +85,7 @@ fn system(epochs: usize) -> SystemReport {
         index,
         uuid: format!("u{index}"),
         time: moment(index).time,
+        time_unknown: false,
         collector: "0a1b2c3d".into(),
         complete: index != 3,
         digest: "sha256:00".into(),
@@ -98,6 +100,7 @@ fn system(epochs: usize) -> SystemReport {
         pauses: vec![],
         epochs: (0..epochs).map(row).collect(),
         findings: vec![finding()],
+        unproven: Vec::new(),
         unknowns: vec![],
         blind: vec![BlindSpot {
             reason: "server_silent",

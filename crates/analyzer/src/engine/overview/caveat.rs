@@ -7,6 +7,7 @@ use std::sync::Arc;
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
+use super::unread::Unread;
 use crate::engine::roll::{Absence, Absent, Lack, Presence};
 use crate::report::{EpochRow, Finding, Sentence, Subject, SystemReport};
 use crate::words::{between, count};
@@ -20,7 +21,12 @@ const SAME_MOMENT_MS: i64 = 60_000;
 
 /// What the end of a recording does not show.
 #[derive(Default)]
-pub(crate) struct Caveat(Presence);
+pub(crate) struct Caveat {
+    presence: Presence,
+    unread: Unread,
+    /// The streams and consumers that were judged, if no server was.
+    pub(super) judged: Vec<Subject>,
+}
 
 impl Caveat {
     /// `presences` has one entry for each epoch, and `last` is the last epoch that the report covers.
@@ -29,24 +35,30 @@ impl Caveat {
             report.epochs.iter().zip(presences.iter().map(Arc::as_ref)).take(last + 1).collect();
         let mut presence = at_end(&epochs).cloned().unwrap_or_default();
         presence.absent.retain(|server| !is_explained(server, report));
-        Self(presence)
+        Self { presence, ..Self::default() }
     }
 
-    /// Whether whole servers are missing.
+    /// The same, with what the files hold besides the epochs, and the subjects that stand in for servers.
+    pub(crate) fn with(self, unread: &Unread, judged: Vec<Subject>) -> Self {
+        Self { unread: unread.clone(), judged, ..self }
+    }
+
+    /// Whether servers are missing that may be down. One that nobody asked is only not included.
     pub(super) fn misses_servers(&self) -> bool {
-        !Presence { lacks: Vec::new(), ..self.0.clone() }.is_full()
+        let Presence { absent, ports, .. } = &self.presence;
+        !ports.is_empty() || absent.iter().any(|server| server.absence != Absence::NotIncluded)
     }
 
     /// Whether a finding is about one of the servers that hang, and so says what the caveat says.
     pub(super) fn tells(&self, finding: &Finding) -> bool {
         let is_hung = |server: &&Absent| server.absence == Absence::Hung;
         finding.is_current()
-            && self.0.absent.iter().filter(is_hung).any(|one| is_about(finding, one))
+            && self.presence.absent.iter().filter(is_hung).any(|one| is_about(finding, one))
     }
 
     /// The caveat in whole sentences, without the servers that the findings in `said` are about.
     pub(crate) fn sentences(&self, said: &[&Finding]) -> Sentence {
-        let Presence { absent, unnamed, clusters, ports, lacks, .. } = &self.0;
+        let Presence { absent, unnamed, clusters, ports, lacks, .. } = &self.presence;
         let is_said = |server: &Absent| {
             said.iter().any(|finding| finding.is_current() && is_about(finding, server))
         };
@@ -70,14 +82,21 @@ impl Caveat {
         }
         all.extend(self.checked());
         all.extend(lacks.iter().filter_map(|lack| self.lacking(lack)));
+        all.splice(0..0, self.unread.troubles());
+        all.extend(self.unread.files());
         all.iter().fold(Sentence::default(), |text, next| joined(text, &next.clone().text(".")))
     }
 
     /// What to do to get the rest.
     pub(super) fn first_step(&self) -> Sentence {
-        let asked = self.0.absent.iter().filter(|server| server.absence < Absence::Unusable);
-        let names: Vec<&SmolStr> = asked.map(|server| &server.seat).chain(&self.0.ports).collect();
-        if self.0.is_full() {
+        let asked = self.presence.absent.iter().filter(|server| server.absence < Absence::Unusable);
+        let names: Vec<&SmolStr> =
+            asked.map(|server| &server.seat).chain(&self.presence.ports).collect();
+        if names.is_empty() && self.unread.troubles().is_some() {
+            "follow up on what the input reports".into()
+        } else if names.is_empty() && self.unread.files().is_some() {
+            "ask for the files that were not read whole; `hindsight inspect` lists them".into()
+        } else if self.presence.is_full() {
             Sentence::default()
         } else if names.is_empty() {
             "record the rest; `hindsight inspect` shows what is missing and how to get it".into()
@@ -88,7 +107,7 @@ impl Caveat {
 
     /// How many of the known servers answered, if some did not.
     fn checked(&self) -> Option<Sentence> {
-        let Presence { checked, absent, unnamed, .. } = &self.0;
+        let Presence { checked, absent, unnamed, .. } = &self.presence;
         let known = checked.saturating_add(absent.len()).saturating_add(*unnamed);
         let were = if *checked == 1 { "was" } else { "were" };
         match checked {
@@ -100,7 +119,7 @@ impl Caveat {
 
     fn lacking(&self, lack: &Lack) -> Option<Sentence> {
         let on = |names: &[SmolStr]| {
-            if names.len() == self.0.checked {
+            if names.len() == self.presence.checked {
                 Sentence::default()
             } else {
                 Sentence::from(" on ").then(&list(names))
@@ -115,6 +134,9 @@ impl Caveat {
             }
             Lack::Servers { .. } if self.checked().is_some() => return None,
             Lack::Servers { .. } => "No server was checked".into(),
+            Lack::AllBut(endpoints) if endpoints.is_empty() => {
+                "Only part of the checks could run on this input".into()
+            }
             Lack::AllBut(endpoints) => {
                 let names: Vec<&str> = endpoints.iter().map(Endpoint::as_str).collect();
                 let names = Sentence::default().names(&names, NAMES);
@@ -122,7 +144,8 @@ impl Caveat {
             }
             Lack::Varz(names) => not_checked("Load and settings were", names, "VARZ is missing"),
             Lack::Jsz(names) => not_checked("JetStream was", names, "JSZ is missing"),
-            Lack::Streams(names) => not_checked("Streams were", names, "JSZ does not list them"),
+            Lack::Streams(names) => not_checked("Streams were", names, "no JSZ lists them"),
+            Lack::OtherStreams => "Other streams were not checked: no JSZ lists them all".into(),
             Lack::Verdicts { missing, all } => {
                 format!("Most checks had too little data: {missing} of {all} verdicts are missing")
                     .into()

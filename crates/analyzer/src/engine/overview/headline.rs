@@ -7,7 +7,7 @@ use nats_hindsight_model::order::IntoMap as _;
 use super::caveat::{Caveat, SERVER_LOST, joined};
 use super::events::is_advice;
 use super::not_seen;
-use super::says::{common_detail, names_with_kind, width};
+use super::says::{common_detail, names, names_with_kind, width};
 use super::since::since;
 use crate::report::{
     Certainty, Finding, Headline, Line, Piece, Sentence, Severity, Subject, SystemReport,
@@ -25,7 +25,10 @@ pub(super) fn headline(report: &SystemReport, caveat: &Caveat) -> Headline {
     let findings: BTreeMap<&str, &Finding> =
         report.findings.iter().map(|finding| (finding.id.as_str(), finding)).into_map();
     let base = without_findings(report, caveat);
-    let Some(lead) = Lead::of(report, &findings) else {
+    let lead = Lead::of(report, &findings);
+    let base =
+        if lead.as_ref().is_some_and(Lead::is_urgent) { base } else { with_unproven(base, report) };
+    let Some(lead) = lead else {
         return Headline { also: advice(report), ..base };
     };
     let root = lead.root(report, &findings);
@@ -36,7 +39,10 @@ pub(super) fn headline(report: &SystemReport, caveat: &Caveat) -> Headline {
         base.first_step.clone()
     };
     Headline {
-        says: lead.first_line(root, report, caveat),
+        says: joined(
+            if lead.is_urgent() { Sentence::default() } else { unproven(report) },
+            &lead.first_line(root, report, caveat),
+        ),
         also: lead.also(report, base.caveat.is_empty()),
         severity: Some(lead.severity),
         open: lead.open,
@@ -50,14 +56,22 @@ pub(super) fn headline(report: &SystemReport, caveat: &Caveat) -> Headline {
 /// The headline if nothing was found. It is an all-clear only if the input can prove one.
 fn without_findings(report: &SystemReport, of_input: &Caveat) -> Headline {
     let is_judged = report.checks.iter().any(|check| check.ok + check.finding > 0);
-    let nothing = Sentence::from(if is_judged { "" } else { "Nothing could be judged." });
+    let nothing = Sentence::from(if is_judged || !report.unproven.is_empty() {
+        ""
+    } else {
+        "Nothing could be judged."
+    });
     let caveat = joined(nothing, &of_input.sentences(&[]));
-    let is_clear = caveat.is_empty();
+    let is_clear = caveat.is_empty() && report.unproven.is_empty();
     Headline {
         says: if is_clear {
             "Nothing wrong in what could be judged.".into()
-        } else {
+        } else if of_input.judged.is_empty() || !report.findings.is_empty() {
             caveat.clone()
+        } else {
+            let none = Sentence::from("No findings for ")
+                .then(&names(&of_input.judged.iter().collect::<Vec<_>>()));
+            joined(caveat.clone(), &none.text("."))
         },
         caveat,
         first_step: of_input.first_step(),
@@ -65,10 +79,23 @@ fn without_findings(report: &SystemReport, of_input: &Caveat) -> Headline {
         complete: is_clear
             && report.epochs.iter().all(|epoch| epoch.complete)
             && not_seen::missing(report) == 0,
-        looked_at: looked_at(report),
+        looked_at: looked_at(report, &of_input.judged),
         judged: judged(report),
         ..Headline::default()
     }
+}
+
+/// What the input shows and cannot prove comes first, unless something urgent is proven.
+fn with_unproven(headline: Headline, report: &SystemReport) -> Headline {
+    let Some(first) = report.unproven.first() else { return headline };
+    let caveat = joined(unproven(report), &headline.caveat);
+    Headline { says: caveat.clone(), caveat, first_step: first.proof.clone(), ..headline }
+}
+
+fn unproven(report: &SystemReport) -> Sentence {
+    let Some((first, rest)) = report.unproven.split_first() else { return Sentence::default() };
+    let more = if rest.is_empty() { ".".to_owned() } else { format!("; {} more.", rest.len()) };
+    Sentence::from("Not proven: ").then(&first.says).text(&more)
 }
 
 /// What could be better in a system in which nothing is wrong.
@@ -277,8 +304,15 @@ fn names_subject(says: &Sentence, finding: &Finding) -> bool {
     })
 }
 
-fn looked_at(report: &SystemReport) -> Sentence {
-    let mut parts = vec![count(report.servers.len(), "server", "servers")];
+fn looked_at(report: &SystemReport, assets: &[Subject]) -> Sentence {
+    let of_kind = |kind: &str| {
+        let number = assets.iter().filter(|subject| subject.kind() == kind).count();
+        (number > 0).then(|| count(number, kind, &format!("{kind}s")))
+    };
+    let mut parts: Vec<String> = ["stream", "consumer"].into_iter().filter_map(of_kind).collect();
+    if parts.is_empty() {
+        parts.push(count(report.servers.len(), "server", "servers"));
+    }
     if !report.services.is_empty() {
         parts.push(count(report.services.len(), "service", "services"));
     }

@@ -10,9 +10,12 @@ mod range;
 mod rows;
 mod says;
 mod since;
+mod unread;
 
 pub(super) use caveat::Caveat;
 pub(super) use histories::{Histories, Joins};
+pub(super) use says::names_with_kind;
+pub(super) use unread::Unread;
 
 use crate::report::{Finding, SystemReport};
 

@@ -4,7 +4,7 @@ use crate::report::{EpochRow, Sentence, Subject, SystemReport};
 use std::collections::BTreeSet;
 
 use crate::verdict::{Reason, Why};
-use crate::words::{count, duration_ms, second_beside};
+use crate::words::{count, duration_ms, is_unknown, second_beside};
 
 /// Most names of silent servers.
 const NAMES: usize = 3;
@@ -114,12 +114,16 @@ fn servers(report: &SystemReport, why: Why, words: &str) -> Option<([usize; 2], 
     let at = |epoch: usize| report.epochs.get(epoch).map_or("", |epoch: &EpochRow| &epoch.time);
     let end = at(report.epochs.len().saturating_sub(1));
     let (first, last) = (second_beside(at(from), end), second_beside(at(to), end));
-    let when = if from == to { format!("at {first}") } else { format!("from {first} to {last}") };
+    let when = match from == to {
+        _ if is_unknown(end) => String::new(),
+        true => format!(" at {first}"),
+        false => format!(" from {first} to {last}"),
+    };
     let again = if epochs.len() > 1 { " and later" } else { "" };
     let others = match silent.len() - names.len() {
         0 => String::new(),
         others => format!(", {} at other times", count(others, "more server", "more servers")),
     };
-    let when = format!("{words} {when}{again}{others}");
+    let when = format!("{words}{when}{again}{others}");
     Some(([from, to], Sentence::default().names(&names, NAMES).text(&when)))
 }

@@ -98,7 +98,7 @@ fn names_of_kind(subjects: &[&Subject]) -> Sentence {
 }
 
 /// The same with the kind in front: `services billing and orders`.
-pub(super) fn names_with_kind(subjects: &[&Subject]) -> Sentence {
+pub(in crate::engine) fn names_with_kind(subjects: &[&Subject]) -> Sentence {
     let Some(first) = subjects.first() else { return Sentence::default() };
     if matches!(first, Subject::Gateway { .. } | Subject::MetaGroup { .. }) {
         return names(subjects);

@@ -2,7 +2,7 @@
 
 use super::says::names;
 use crate::report::{Finding, Sentence, Subject};
-use crate::words::second_beside;
+use crate::words::{is_unknown, second_beside};
 
 /// Most times that are named; further findings are counted.
 const TIMES: usize = 2;
@@ -10,6 +10,9 @@ const TIMES: usize = 2;
 /// `findings` are all open or all over, and `end` is the time of the last epoch. Only a finding of
 /// that epoch is still so at the end.
 pub(super) fn since(findings: &[&Finding], end: &str) -> Sentence {
+    if is_unknown(end) {
+        return "unknown: the input does not say when it was made".into();
+    }
     let ending = |finding: &Finding| ending(finding, end);
     let is_mixed = findings
         .windows(2)

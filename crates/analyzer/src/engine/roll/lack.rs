@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use nats_hindsight_model::View;
-use nats_hindsight_model::rows::tables::{JetStream, jetstream};
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
 use smol_str::SmolStr;
 
@@ -22,7 +21,7 @@ pub(crate) enum Lack {
         /// Whether an account got replies.
         has_account: bool,
     },
-    /// Servers answered only these few endpoints.
+    /// Servers answered only these few endpoints; empty if the input is not just replies to endpoints.
     AllBut(Vec<Endpoint>),
     /// VARZ of these servers is missing.
     Varz(Vec<SmolStr>),
@@ -30,6 +29,8 @@ pub(crate) enum Lack {
     Jsz(Vec<SmolStr>),
     /// The JSZ of these servers counts streams and does not list them.
     Streams(Vec<SmolStr>),
+    /// The same, but the JetStream API told of some streams.
+    OtherStreams,
     /// Most verdicts are missing.
     Verdicts { missing: usize, all: usize },
 }
@@ -48,7 +49,13 @@ pub(super) fn find(replies: &Replies, view: &View<'_>, checks: &[&'static Check]
     let basic = Endpoints::of(&BASIC).and(needed);
     if basic.count() > 2 && basic.without(answered).count() * 2 > basic.count() {
         let endpoints: BTreeSet<&Endpoint> = view.sightings().map(|one| &one.endpoint).collect();
-        return vec![Lack::AllBut(endpoints.into_iter().cloned().collect())];
+        // A reply that was derived from another one is not in the input.
+        let asked = &view.header().asked.endpoints;
+        let endpoints: Vec<_> =
+            endpoints.into_iter().filter(|it| asked.is_empty() || asked.contains(it)).collect();
+        let has_more = endpoints.is_empty() || view.jsz().iter().any(|record| record.from_api);
+        let endpoints = endpoints.into_iter().filter(|_| !has_more);
+        return vec![Lack::AllBut(endpoints.cloned().collect())];
     }
     let without = |endpoint: Endpoint, applies: fn(&Answering) -> bool| {
         let lacks = |server: &&Answering| applies(server) && !server.answered.contains(&endpoint);
@@ -56,18 +63,12 @@ pub(super) fn find(replies: &Replies, view: &View<'_>, checks: &[&'static Check]
     };
     let varz = without(Endpoint::VARZ, |_| true).map(Lack::Varz);
     let jsz = without(Endpoint::JSZ, |server| server.jetstream).map(Lack::Jsz);
-    let unlisted = unlisted(view).into_iter().filter_map(|id| replies.servers.get(id));
+    let unlisted =
+        view.servers_without_streams().into_iter().filter_map(|id| replies.servers.get(id));
     let streams = names(unlisted.filter(|_| needed.contains(&Endpoint::JSZ))).map(Lack::Streams);
+    let has_some = view.jsz().iter().any(|record| record.from_api);
+    let streams = streams.map(|lack| if has_some { Lack::OtherStreams } else { lack });
     [varz, jsz, streams].into_iter().flatten().collect()
-}
-
-/// Ids of the servers that count streams and list none, as `/jsz` does without `streams=true`.
-fn unlisted<'a>(view: &View<'a>) -> BTreeSet<&'a str> {
-    let listing = view.jsz().iter().filter(|record| record.streams > 0);
-    let listing: BTreeSet<&str> = listing.map(|record| record.server.id.as_str()).collect();
-    let rows = view.rows::<JetStream>();
-    let counting = rows.filter(|(_, _, row)| row.get(jetstream::STREAMS).is_ok_and(|n| n > 0));
-    counting.map(|(id, _, _)| id).filter(|id| !listing.contains(id)).collect()
 }
 
 /// Their names in order; `None` if there is no server.

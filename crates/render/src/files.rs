@@ -1,0 +1,47 @@
+//! The files of a run in words: how many were read, and what became of each.
+
+use nats_hindsight_analyzer::report::{FileState, Input, Outcome};
+
+/// The states in the order in which files are listed, each with its name.
+const STATES: [(FileState, &str); 4] = [
+    (FileState::NotRead, "not read"),
+    (FileState::PartlyRead, "read in part"),
+    (FileState::Read, "read"),
+    (FileState::Ignored, "ignored"),
+];
+
+/// One file.
+pub(crate) struct File<'a> {
+    pub(crate) path: &'a str,
+    pub(crate) digest: &'a str,
+    pub(crate) state: &'static str,
+    pub(crate) outcome: &'a Outcome,
+}
+
+/// All files, those inside archives included; those that were not read first, and otherwise by path.
+pub(crate) fn listed(inputs: &[Input]) -> Vec<File<'_>> {
+    let mut all: Vec<&Input> = inputs.iter().flat_map(Input::files).collect();
+    all.sort_by_key(|input| &input.path);
+    let in_state = |(state, name)| {
+        let files = all.iter().filter(move |input| input.outcome.state == state);
+        files.map(move |input| File {
+            path: &input.path,
+            digest: &input.digest,
+            state: name,
+            outcome: &input.outcome,
+        })
+    };
+    STATES.into_iter().flat_map(in_state).collect()
+}
+
+/// `3 read, 1 not read, 2 ignored`; nothing if all files were read.
+pub(crate) fn counts(inputs: &[Input]) -> Option<String> {
+    let all = listed(inputs);
+    let number = |name: &str| all.iter().filter(|file| file.state == name).count();
+    let names = ["read", "read in part", "not read", "ignored"].into_iter();
+    let counts: Vec<String> = names
+        .filter(|name| number(name) > 0)
+        .map(|name| format!("{} {name}", number(name)))
+        .collect();
+    (number("read") < all.len()).then(|| counts.join(", "))
+}

@@ -1,5 +1,7 @@
 //! Collects what is found in a text, within the limits.
 
+use std::collections::BTreeSet;
+
 use nats_hindsight_snapshot::format::Limits;
 
 use super::{Document, MAX_REMARKS, Other, Reading, Remark, RemarkKind};
@@ -8,12 +10,23 @@ use super::{Document, MAX_REMARKS, Other, Reading, Remark, RemarkKind};
 pub(super) struct Found {
     pub(super) reading: Reading,
     max_documents: usize,
+    /// The texts of the notes so far. A note is made once, however often it applies.
+    notes: BTreeSet<String>,
 }
 
 impl Found {
     pub(super) fn new(limits: &Limits) -> Self {
         let max_documents = usize::try_from(limits.max_entries).unwrap_or(usize::MAX);
-        Self { reading: Reading::default(), max_documents }
+        Self { reading: Reading::default(), max_documents, notes: BTreeSet::new() }
+    }
+
+    /// An empty one with the same limits.
+    pub(super) fn sibling(&self) -> Self {
+        Self {
+            reading: Reading::default(),
+            max_documents: self.max_documents,
+            notes: BTreeSet::new(),
+        }
     }
 
     /// Whether there are too many documents. One more than the limit is kept, to tell where reading stopped.
@@ -33,7 +46,10 @@ impl Found {
 
     pub(super) fn remark(&mut self, kind: RemarkKind, line: u32, text: impl Into<String>) {
         if self.reading.remarks.len() <= MAX_REMARKS {
-            self.reading.remarks.push(Remark { kind, line, text: text.into() });
+            let text = text.into();
+            if kind != RemarkKind::Note || self.notes.insert(text.clone()) {
+                self.reading.remarks.push(Remark { kind, line, text });
+            }
         }
     }
 

@@ -172,7 +172,18 @@ fn is_seed(word: &str) -> bool {
 }
 
 fn is_own_report(text: &str) -> bool {
-    ["hindsight explain ", "\n- **How sure**: ", "\ndo first  ", " cut or damaged, ", "[checks."]
-        .iter()
-        .any(|sign| holds(text, sign))
+    [
+        "hindsight explain ",
+        "\n- **How sure**: ",
+        "\ndo first  ",
+        " cut or damaged, ",
+        "[checks.",
+        "[[accepted]]",
+        "[[allowed_mix]]",
+        "[[retired]]",
+        "[[may_be_zero]]",
+        "[inventory.",
+    ]
+    .iter()
+    .any(|sign| holds(text, sign))
 }

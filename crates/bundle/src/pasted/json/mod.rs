@@ -1,8 +1,11 @@
 //! Finds JSON in a text, and repairs what is cut off or elided.
 
 mod flattened;
+mod frame;
+mod remarks;
 mod repair;
 mod scan;
+mod sequence;
 mod token;
 mod view;
 
@@ -42,4 +45,10 @@ fn scalar(json: &str) -> Option<Value> {
         Single::Text(text) => Value::Text(text.into_owned()),
     };
     cursor.peek().is_none().then_some(value)
+}
+
+fn repeats<'a>(keys: impl Iterator<Item = &'a str>) -> bool {
+    let mut keys: Vec<&str> = keys.collect();
+    keys.sort_unstable();
+    keys.windows(2).any(|pair| pair[0] == pair[1])
 }

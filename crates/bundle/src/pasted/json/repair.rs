@@ -3,9 +3,20 @@
 //! An elision may swallow brackets, so behind one the indentation decides where the text continues. Indentation also
 //! tells the next document from a member of one that was cut off.
 
+use std::ops::Range;
+
+use super::frame::Frame;
 use super::scalar;
 use super::token::{Placed, Token, Tokens};
 use crate::pasted::{MAX_DEPTH, MAX_TREE, Node, Value};
+
+/// Most values in a tree. Each takes about 100 bytes, however short its text is.
+pub(super) const MAX_VALUES: usize = 4_000_000;
+
+const DOTS: [&str; 2] = ["\"...\"", "\"…\""];
+
+/// Most bytes of a line inside a document that is passed over because it is not JSON.
+const MAX_FOREIGN: usize = 200;
 
 /// A limit of trees.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,32 +34,10 @@ pub(super) struct Repaired {
     pub(super) cut_at: Option<u32>,
     /// The first line on which something was left out or replaced, and the number of such places.
     pub(super) gaps: Option<(u32, usize)>,
+    /// Parts behind a gap that lie in a container whose beginning was left out, each with its first line.
+    pub(super) orphans: Vec<(u32, Range<usize>)>,
     pub(super) repeats_key: bool,
     pub(super) limit: Option<Exceeded>,
-}
-
-/// An object or a list that is being read.
-struct Frame {
-    node: Node,
-    /// The key that waits for its value.
-    key: Option<String>,
-    /// Indentation of the line on which it begins, and of its members.
-    indent: usize,
-    member_indent: Option<usize>,
-    /// The number of fields before its first gap.
-    before_gap: Option<usize>,
-}
-
-impl Frame {
-    fn is_list(&self) -> bool {
-        matches!(self.node.value, Value::List { .. })
-    }
-
-    fn set_open(&mut self) {
-        if let Value::List { open, .. } | Value::Object { open, .. } = &mut self.node.value {
-            *open = true;
-        }
-    }
 }
 
 struct Parser<'a> {
@@ -59,6 +48,9 @@ struct Parser<'a> {
     /// Indentation and number of the line of the last token.
     indent: usize,
     line: u32,
+    /// Indentation of the first field that begins a line.
+    field_indent: Option<usize>,
+    values: usize,
     /// Whether the text is known to be valid, so that its layout means nothing.
     is_valid: bool,
     is_headless: bool,
@@ -76,20 +68,11 @@ pub(super) fn damaged(text: &str, line: u32, indent: usize) -> Repaired {
     Parser::new(text, line, indent).run()
 }
 
-fn frame(bracket: u8, line: u32, indent: usize) -> Frame {
-    let node = if bracket == b'[' {
-        Node::list(line, Vec::new(), false)
-    } else {
-        Node::object(line, false)
-    };
-    Frame { node, key: None, indent, member_indent: None, before_gap: None }
-}
-
 impl<'a> Parser<'a> {
     fn new(text: &'a str, line: u32, indent: usize) -> Self {
         let mut tokens = Tokens::new(text, line);
         let is_headless = text.starts_with('"');
-        let mut top = frame(text.bytes().next().unwrap_or(b'{'), line, indent);
+        let mut top = Frame::new(text.bytes().next().unwrap_or(b'{'), line, indent);
         if is_headless {
             top.set_open();
             top.indent = 0;
@@ -102,6 +85,7 @@ impl<'a> Parser<'a> {
             length: tokens.at,
             cut_at: None,
             gaps: None,
+            orphans: Vec::new(),
             repeats_key: false,
             limit: None,
         };
@@ -112,6 +96,8 @@ impl<'a> Parser<'a> {
             outer,
             indent,
             line,
+            field_indent: None,
+            values: 0,
             is_valid: false,
             is_headless,
             after_gap: false,
@@ -135,18 +121,21 @@ impl<'a> Parser<'a> {
         if !is_closed {
             let is_fragment = self.is_headless && self.outer.is_empty() && self.top.key.is_none();
             self.result.cut_at = (!is_fragment).then_some(self.line);
+            if self.top.key.is_some() {
+                self.add(Node::new(self.line, Value::Unknown));
+            }
             self.top.set_open();
             while self.close() {
                 self.top.set_open();
             }
         }
-        self.finish_top();
+        self.result.repeats_key |= self.top.repeats_key();
         Repaired { node: self.top.node, ..self.result }
     }
 
     /// Takes one token, and says whether it closed the document. `None` if it is not a part of it.
     fn step(&mut self, next: Placed<'a>) -> Option<bool> {
-        if self.tokens.at > MAX_TREE {
+        if self.tokens.at > MAX_TREE || self.values > MAX_VALUES {
             self.result.limit.get_or_insert(Exceeded::Size);
             self.top.set_open();
         }
@@ -164,7 +153,10 @@ impl<'a> Parser<'a> {
             Token::Comma => {}
             Token::Gap if self.top.key.is_some() && self.ends_value() => self.unknown(next.line),
             Token::Gap => self.gap(next.line),
-            Token::Key(key) => self.key(key, next.line)?,
+            Token::Key(key) => {
+                self.field_indent = self.field_indent.or(next.indent);
+                self.key(key, next.line)?;
+            }
             Token::Open(bracket) => self.open(bracket, next)?,
             Token::Close(bracket) => return Some(self.close_with(bracket, next.line)),
             Token::Text(text) | Token::Word(text) => self.value(text, next)?,
@@ -174,17 +166,40 @@ impl<'a> Parser<'a> {
         Some(false)
     }
 
-    /// Whether a bracket at the start of a line is too far left to be a member.
+    /// Whether a bracket opens another document: it is too far left to be a member, or it was glued to the cut and
+    /// a field follows with which only replies begin.
     fn begins_document(&self, next: Placed<'_>) -> bool {
+        if !matches!(next.token, Token::Open(_)) || self.tokens.rest().starts_with(['.', '…']) {
+            return false;
+        }
         let root = self.outer.first().unwrap_or(&self.top);
-        let is_left = next.indent.is_some_and(|indent| {
-            // A document that began with a field on its first line is compact.
-            root.member_indent
-                .map_or(indent <= root.indent, |members| indent <= root.indent && indent < members)
-        });
-        matches!(next.token, Token::Open(_))
-            && is_left
-            && !self.tokens.rest().starts_with(['.', '…'])
+        // Without a field at the start of a line, the document is compact. Without indentation, nothing is too far left.
+        let is_laid_out = self.field_indent.is_none_or(|fields| fields > root.indent);
+        if is_laid_out && next.indent.is_some_and(|indent| indent <= root.indent) {
+            return true;
+        }
+        let mut ahead = self.tokens.clone();
+        let first = ahead.next();
+        match first.token {
+            _ if self.top.key.as_deref() == Some("data") => false,
+            Token::Key("\"server_id\"") => true,
+            Token::Key("\"server\"") => ahead.next().token == Token::Open(b'{'),
+            Token::Key("\"type\"") => {
+                matches!(ahead.next().token, Token::Text(kind) if kind.starts_with("\"io.nats."))
+            }
+            Token::Key("\"status\"") if first.indent.is_none() => {
+                self.top.key.as_deref().is_none_or(|key| !key.contains("health"))
+            }
+            Token::Key(_) => {
+                is_laid_out
+                    && self.indent > 0
+                    && first.indent.is_some_and(|indent| indent <= self.indent)
+                    && next.indent.is_none()
+                    && self.field_indent == first.indent
+                    && !self.is_headless
+            }
+            _ => false,
+        }
     }
 
     fn key(&mut self, key: &str, line: u32) -> Option<()> {
@@ -195,6 +210,15 @@ impl<'a> Parser<'a> {
             self.gap(line);
             self.after_gap = false;
             self.close().then_some(())?;
+            self.top.mark_gap();
+        }
+        if !self.is_valid && DOTS.contains(&key) {
+            // `"...": "..."` keeps the text valid, and is a gap all the same.
+            if matches!(self.tokens.peek().token, Token::Text(_) | Token::Word(_)) {
+                self.tokens.next();
+            }
+            self.gap(line);
+            return Some(());
         }
         let name = if let Some(Value::Text(name)) = scalar(key) { name } else { key.to_owned() };
         self.top.key = Some(name);
@@ -202,27 +226,26 @@ impl<'a> Parser<'a> {
     }
 
     fn open(&mut self, bracket: u8, next: Placed<'_>) -> Option<()> {
-        if !self.top.is_list() && self.top.key.is_none() {
-            // Where a field should be, `[...]` and `{...}` are gaps, and anything else is another document.
-            let mut ahead = self.tokens.clone();
-            (ahead.next().token == Token::Gap && matches!(ahead.next().token, Token::Close(_)))
-                .then_some(())?;
-            self.tokens = ahead;
-            self.gap(next.line);
-            return Some(());
+        let mut ahead = self.tokens.clone();
+        let first = ahead.next();
+        if self.top.key.is_none() {
+            // Unless they are the value of a field, `[...]` and `{...}` stand for any number of members.
+            if first.token == Token::Gap && matches!(ahead.next().token, Token::Close(_)) {
+                self.tokens = ahead;
+                self.gap(next.line);
+                return Some(());
+            }
+            self.top.is_list().then_some(())?;
         }
-        // A prompt such as `[ops@host ~]$`.
-        let rest = self.tokens.rest();
-        let is_word = rest.starts_with(char::is_alphabetic)
-            && !["true", "false", "null"].iter().any(|word| rest.starts_with(word));
-        if is_word && next.indent == Some(0) {
+        // A prompt such as `[ops@host ~]$`, or `[#1]` of `nats sub`.
+        if matches!(first.token, Token::Word(word) if word.contains(['@', '#'])) {
             return None;
         }
         if self.outer.len() + 1 >= MAX_DEPTH {
             self.result.limit = Some(Exceeded::Depth);
             return None;
         }
-        let inner = frame(bracket, next.line, self.indent);
+        let inner = Frame::new(bracket, next.line, self.indent);
         self.outer.push(std::mem::replace(&mut self.top, inner));
         Some(())
     }
@@ -238,6 +261,7 @@ impl<'a> Parser<'a> {
             if !self.close() {
                 return true;
             }
+            self.top.mark_gap();
         }
         !self.close()
     }
@@ -245,9 +269,9 @@ impl<'a> Parser<'a> {
     /// Adds the innermost container to the one around it. `false` if there is none.
     fn close(&mut self) -> bool {
         let Some(parent) = self.outer.pop() else { return false };
-        self.finish_top();
+        self.result.repeats_key |= self.top.repeats_key();
         let inner = std::mem::replace(&mut self.top, parent).node;
-        // `{...}` in a list stands for any number of items.
+        // An item of which nothing is left only shows that the list is incomplete.
         if self.top.is_list()
             && inner.is_open()
             && inner.fields().is_empty()
@@ -260,22 +284,9 @@ impl<'a> Parser<'a> {
         true
     }
 
-    /// Looks for repeated keys. Behind a gap they show that the text went on in another object of the same kind.
-    fn finish_top(&mut self) {
-        let Value::Object { fields, .. } = &mut self.top.node.value else { return };
-        let repeats = |fields: &[(String, Node)]| {
-            let mut keys: Vec<&str> = fields.iter().map(|(key, _)| key.as_str()).collect();
-            keys.sort_unstable();
-            keys.windows(2).any(|pair| pair[0] == pair[1])
-        };
-        if repeats(fields) {
-            fields.truncate(self.top.before_gap.unwrap_or(fields.len()));
-            self.result.repeats_key |= repeats(fields);
-        }
-    }
-
     fn add(&mut self, node: Node) {
         let key = self.top.key.take();
+        self.values += 1;
         // Beyond the limit, only containers that began before it are completed.
         if self.result.limit.is_some() && node.fields().is_empty() && node.items().is_empty() {
             return;
@@ -291,7 +302,7 @@ impl<'a> Parser<'a> {
         if self.is_valid {
             if !self.top.is_list() && self.top.key.is_none() {
                 // The colon is on another line than its key.
-                self.tokens.at += self.tokens.rest().find(':')? + 1;
+                self.tokens.pass_colon()?;
                 return self.key(text, next.line);
             }
             self.add(Node::new(next.line, scalar(text).unwrap_or(Value::Unknown)));
@@ -300,11 +311,11 @@ impl<'a> Parser<'a> {
         if !self.top.is_list() && self.top.key.is_none() {
             return self.foreign(next);
         }
-        let is_text = text.starts_with('"');
-        let is_elided = is_text && self.top.is_list() && matches!(text, "\"...\"" | "\"…\"");
+        let is_delimited = text.starts_with('"') || matches!(text, "true" | "false" | "null");
         match scalar(text) {
-            Some(_) if is_elided => self.gap(next.line),
-            Some(value) if self.is_whole(is_text) => self.add(Node::new(next.line, value)),
+            Some(_) if DOTS.contains(&text) && self.top.is_list() => self.gap(next.line),
+            Some(_) if DOTS.contains(&text) => self.unknown(next.line),
+            Some(value) if self.is_whole(is_delimited) => self.add(Node::new(next.line, value)),
             _ if self.ends_value() && next.indent != Some(0) => self.unknown(next.line),
             _ => return self.foreign(next),
         }
@@ -317,12 +328,12 @@ impl<'a> Parser<'a> {
     }
 
     /// Whether the value just read cannot have been shortened by a cut, or lengthened by what was glued to it.
-    fn is_whole(&self, is_text: bool) -> bool {
+    fn is_whole(&self, is_delimited: bool) -> bool {
         let after = self.tokens.peek();
         match after.token {
             Token::Comma | Token::Close(_) | Token::Key(_) => true,
-            Token::Gap | Token::End => is_text,
-            _ => is_text && after.indent.is_some(),
+            Token::Gap | Token::End => is_delimited,
+            _ => is_delimited && after.indent.is_some(),
         }
     }
 
@@ -331,7 +342,7 @@ impl<'a> Parser<'a> {
         let mut ahead = self.tokens.clone();
         // A long line is a compact document, and searching its end again and again would not be linear.
         let rest = ahead.rest();
-        let end = rest.bytes().take(200).position(|byte| byte == b'\n')?;
+        let end = rest.bytes().take(MAX_FOREIGN).position(|byte| byte == b'\n')?;
         let is_command =
             ["curl ", "nats ", "wget ", "{"].iter().any(|sign| rest[..end].contains(sign));
         ahead.at += end;
@@ -344,11 +355,11 @@ impl<'a> Parser<'a> {
             Token::Open(_) => self.top.is_list() && after.indent > Some(root.indent),
             _ => false,
         };
-        let passed = &self.tokens.passed_since(next.start);
+        let passed = self.tokens.passed_since(next.start);
         (goes_on
             && !is_command
             && !passed.ends_with(['{', '['])
-            && !matches!(*passed, "$" | "curl" | "nats"))
+            && !matches!(passed, "$" | "curl" | "nats"))
         .then_some(())?;
         self.tokens = ahead;
         self.gap(next.line);
@@ -370,8 +381,7 @@ impl<'a> Parser<'a> {
             self.add(Node::new(line, Value::Unknown));
         }
         self.count_gap(line);
-        self.top.set_open();
-        self.top.before_gap.get_or_insert(self.top.node.fields().len());
+        self.top.mark_gap();
         self.after_gap = true;
     }
 
@@ -382,33 +392,49 @@ impl<'a> Parser<'a> {
     /// Finds the container in which the text continues behind a gap. `false` if the token is passed over, because
     /// it lies in a container whose beginning was left out.
     fn realign(&mut self, next: Placed<'_>) -> bool {
-        if next.token == Token::Comma {
-            return false;
-        }
-        let is_close = matches!(next.token, Token::Close(_));
-        let is_json = is_close
-            || matches!(
-                next.token,
-                Token::Key(_) | Token::Open(_) | Token::Text(_) | Token::Word(_)
-            );
-        let root = self.outer.first().unwrap_or(&self.top);
-        let step = root.member_indent.filter(|members| *members > root.indent || self.is_headless);
-        if let Some(indent) = next.indent.filter(|_| is_json && step.is_some()) {
-            while indent + usize::from(is_close) <= self.top.indent && self.close() {
-                self.top.set_open();
-                self.top.before_gap.get_or_insert(self.top.node.fields().len());
+        let (is_close, in_list) = match next.token {
+            Token::Comma => return false,
+            Token::Close(bracket) => (true, Some(bracket == b']')),
+            Token::Key(_) => (false, Some(false)),
+            Token::Open(_) | Token::Text(_) => (false, Some(true)),
+            _ => (false, None),
+        };
+        let root = self.outer.first().unwrap_or(&self.top).indent;
+        let is_indented = self.field_indent.is_some_and(|fields| fields > root)
+            || (self.is_headless && self.indent > 0);
+        let is_json =
+            in_list.is_some() || matches!(next.token, Token::Word(word) if scalar(word).is_some());
+        // A closing bracket belongs to the members, although it stands to the left of them.
+        let indent = next
+            .indent
+            .filter(|_| is_indented && is_json)
+            .map(|indent| indent + usize::from(is_close));
+        if let Some(indent) = indent {
+            while indent <= self.top.indent && self.close() {
+                self.top.mark_gap();
             }
-            if self
-                .top
-                .member_indent
-                .is_some_and(|members| indent + usize::from(is_close) > members)
-            {
-                self.tokens.skip_line();
-                self.result.length = self.tokens.at;
+            let step = self
+                .field_indent
+                .filter(|_| !self.is_headless)
+                .map(|fields| fields.saturating_sub(root));
+            let members = self.top.member_indent.or(step.map(|step| self.top.indent + step));
+            let is_misfit = !self.outer.is_empty()
+                && in_list.is_some_and(|in_list| in_list != self.top.is_list());
+            if is_misfit || members.is_some_and(|members| indent > members) {
+                self.pass_orphan(next);
                 return false;
             }
         }
         self.after_gap = false;
         true
+    }
+
+    fn pass_orphan(&mut self, next: Placed<'_>) {
+        self.tokens.skip_line();
+        match self.result.orphans.last_mut() {
+            Some((_, range)) if range.end == self.result.length => range.end = self.tokens.at,
+            _ => self.result.orphans.push((next.line, next.start..self.tokens.at)),
+        }
+        self.result.length = self.tokens.at;
     }
 }

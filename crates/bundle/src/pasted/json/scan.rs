@@ -4,16 +4,17 @@
 
 use nats_hindsight_snapshot::json::Cursor;
 
-use super::repair::{self, Exceeded, Repaired};
-use super::token::{Token, Tokens, key_length, string_length};
-use super::{Fields, View, flattened};
+use super::repair::{self, Repaired};
+use super::sequence::{Sequence, is_punctuation};
+use super::token::{key_length, string_length};
+use super::{Fields, View, flattened, remarks};
 use crate::pasted::recognise::{self, Context, Outcome};
-use crate::pasted::{Found, MAX_DEPTH, MAX_TREE, Node, RemarkKind, breaks};
+use crate::pasted::{Found, Kind, MAX_TREE, Node, breaks, holds};
 
 /// Most bytes before a value in which its command or its indentation is looked for.
 const LOOK_BACK: usize = 256;
 
-/// How often JSON may be escaped inside a string.
+/// How often JSON may be escaped inside a string, or otherwise be searched again.
 const MAX_ESCAPES: usize = 3;
 
 struct Scan<'a, 'f> {
@@ -28,10 +29,7 @@ struct Scan<'a, 'f> {
     end: usize,
     /// The end of an object whose beginning is missing, and the field of the next fragment that it belongs in.
     carried: Option<(&'static str, Node)>,
-    /// Whether the last object was an item of a list whose opening bracket was seen.
-    in_list: bool,
-    /// Whether the objects since the last other text gave a document, and the first that looked as if it should.
-    run: (bool, Option<u32>),
+    sequence: Sequence,
     rest: Vec<(u32, &'a str)>,
 }
 
@@ -58,8 +56,7 @@ impl<'a, 'f> Scan<'a, 'f> {
             escapes,
             end: 0,
             carried: None,
-            in_list: false,
-            run: (false, None),
+            sequence: Sequence::default(),
             rest: Vec::new(),
         }
     }
@@ -78,15 +75,14 @@ impl<'a, 'f> Scan<'a, 'f> {
                 return self.rest;
             }
         }
-        self.separate(self.text.len());
-        self.end_run();
+        self.sequence.end(&self.text[self.end..], self.found);
         self.keep(rest, self.text.len());
         self.rest
     }
 
     fn keep(&mut self, (start, line): (usize, u32), end: usize) {
         let part = &self.text[start..end];
-        if !is_punctuation(part) {
+        if !is_punctuation(part) || part.len() == self.text.len() {
             self.rest.push((line, part));
         }
     }
@@ -174,172 +170,111 @@ impl<'a, 'f> Scan<'a, 'f> {
     }
 
     fn valid(&mut self, start: usize, json: &'a str, fields: &Fields<'a>) {
-        self.separate(start);
         let line = self.line(start);
+        if self.carry(start, json.len(), View::Json(json, line)) {
+            return;
+        }
+        if ["\"...\"", "\"…\""].iter().any(|dots| holds(json, dots)) && json.len() <= MAX_TREE {
+            let repaired = repair::damaged(json, line, self.indent(start));
+            if repaired.gaps.is_some() && repaired.length == json.len() {
+                return self.repaired(start, repaired);
+            }
+        }
+        self.separate(start, json.len());
         let context = Context::outermost(self.escapes, false);
         let tree = flattened::is_suspect(json).then(|| super::parse(json, line)).flatten();
         let flattened = tree.and_then(|mut tree| Some((flattened::forget(&mut tree, "")?, tree)));
-        let outcome = if let Some((first, tree)) = flattened {
-            let outcome = recognise::tree(&tree, context, self.found);
-            self.remark_flattened(outcome, first);
-            outcome
-        } else {
-            recognise::object(View::Json(json, line), fields, context, self.found)
+        let outcome = match &flattened {
+            Some((_, tree)) => recognise::tree(tree, context, self.found),
+            None => recognise::object(View::Json(json, line), fields, context, self.found),
         };
-        self.conclude(outcome, line, start + json.len());
-    }
-
-    fn remark_flattened(&mut self, outcome: Outcome, line: u32) {
-        if outcome == Outcome::Read {
-            let text = "PowerShell's `ConvertTo-Json` replaced nested values with strings, so they are unknown. \
-                        Save the reply with `curl.exe -o FILE URL`, or add `-Depth 100`.";
-            self.found.remark(RemarkKind::Partial, line, text);
+        if let (Some((first, _)), Outcome::Read) = (flattened, outcome) {
+            remarks::flattened(first, self.found);
         }
+        self.sequence.object(outcome, line, false);
     }
 
     fn damaged(&mut self, start: usize) -> usize {
         let (rest, line) = (&self.text[start..], self.line(start));
-        let before = self.before(start);
-        let mut repaired = repair::damaged(rest, line, before.len() - before.trim_start().len());
+        let mut repaired = repair::damaged(rest, line, self.indent(start));
         let json = &rest[..repaired.length];
-        let is_headless = rest.starts_with('"');
-        if self.budget == 0 && !is_headless {
+        if rest.starts_with('"') {
+            let carried = self.carried.take().filter(|(key, _)| repaired.node.get(key).is_none());
+            if let Some((key, node)) = carried {
+                repaired.node.line = node.line;
+                repaired.node.set(key, node);
+            }
+            if self.carry(start, json.len(), View::Tree(&repaired.node)) {
+                return json.len();
+            }
+        } else if self.budget == 0 {
             let mut cursor = Cursor::new(json);
             if let Some(fields) = Fields::read(json, line, &mut cursor) {
                 self.valid(start, &json[..cursor.position()], &fields);
                 return cursor.position();
             }
         }
-        self.separate(start);
-        if is_headless {
-            if let Some((key, node)) =
-                self.carried.take().filter(|(key, _)| repaired.node.get(key).is_none())
-            {
-                repaired.node.line = node.line;
-                repaired.node.set(key, node);
-            }
-            let mut after = Tokens::new(&rest[json.len()..], line);
-            let is_inner = json.ends_with('}')
-                && after.next().token == Token::Comma
-                && matches!(after.next().token, Token::Key(_));
-            if let Some(key) = is_inner.then(|| recognise::field_of(&repaired.node)).flatten() {
-                self.carried = Some((key, repaired.node));
-                self.end = start + json.len();
-                return json.len();
-            }
-        }
+        self.repaired(start, repaired);
+        json.len()
+    }
+
+    /// Keeps an object for the fields that follow it, if it is the value of a field whose name was cut off.
+    fn carry(&mut self, start: usize, length: usize, object: View<'_>) -> bool {
+        let (json, after) = self.text[start..].split_at(length);
+        let next = after.strip_prefix(',').map(str::trim_ascii_start);
+        let next = next.filter(|next| json.ends_with('}') && key_length(next).is_some());
+        let key = next.and_then(|next| recognise::field_of(&object.fields(), next));
+        let Some(carried) = key.and_then(|key| Some((key, object.tree()?))) else { return false };
+        self.separate(start, length);
+        self.carried = Some(carried);
+        true
+    }
+
+    fn repaired(&mut self, start: usize, mut repaired: Repaired) {
+        self.separate(start, repaired.length);
+        let (line, is_headless) = (repaired.node.line, self.text[start..].starts_with('"'));
         let flattened = flattened::forget(&mut repaired.node, "");
         let outcome = if repaired.repeats_key {
             recognise::repeated_key(&View::Tree(&repaired.node).fields(), line, self.found)
         } else {
-            let outcome = recognise::tree(
-                &repaired.node,
-                Context::outermost(self.escapes, is_headless),
-                self.found,
-            );
-            self.remark_damage(outcome, &repaired, is_headless);
-            outcome
+            let context = Context::outermost(self.escapes, is_headless);
+            recognise::tree(&repaired.node, context, self.found)
         };
-        if let Some(first) = flattened {
-            self.remark_flattened(outcome, first);
+        if let Some(limit) = repaired.limit {
+            remarks::limit(limit, line, self.found);
         }
-        self.in_list &= repaired.cut_at.is_none();
-        self.conclude(outcome, line, start + json.len());
-        json.len()
-    }
-
-    fn remark_damage(&mut self, outcome: Outcome, repaired: &Repaired, is_headless: bool) {
-        let line = repaired.node.line;
-        if let Some(limit) =
-            repaired.limit.filter(|limit| outcome != Outcome::Foreign || *limit == Exceeded::Depth)
-        {
-            let text = match limit {
-                Exceeded::Size => {
-                    format!("Only the first {} MiB of damaged JSON are read.", MAX_TREE >> 20)
-                }
-                Exceeded::Depth => {
-                    format!("Damaged JSON is read only to a depth of {MAX_DEPTH} levels.")
-                }
-            };
-            self.found.remark(RemarkKind::Limit, line, text);
-        }
-        if outcome != Outcome::Read {
-            return;
-        }
-        let last = self.found.reading.documents.last();
-        let what = last.map_or_else(
-            || "The reply".to_owned(),
-            |document| format!("The JSON of `{}`", document.source),
-        );
-        let mut partial = |line, text| self.found.remark(RemarkKind::Partial, line, text);
-        if is_headless {
-            partial(
-                line,
-                format!(
-                    "{what} is only a part: its beginning is missing, so the fields that are not shown are unknown."
-                ),
-            );
-        }
-        if let Some((first, places)) = repaired.gaps {
-            let more =
-                if places > 1 { format!(", the first of {places} places") } else { String::new() };
-            partial(
-                first,
-                format!("{what} has a part left out here{more}; the missing values are unknown."),
-            );
-        }
-        if let Some(cut) = repaired.cut_at {
-            partial(cut, format!("{what} is cut off here; the missing values are unknown."));
-        }
-    }
-
-    fn conclude(&mut self, outcome: Outcome, line: u32, end: usize) {
-        self.end = end;
-        self.run.0 |= outcome == Outcome::Read;
-        if outcome == Outcome::Unusable {
-            self.run.1.get_or_insert(line);
-        }
-        // Only the pieces of one document whose beginning is missing make a run.
-        if !self.text[end..].trim_ascii_start().starts_with([',', '}', ']']) {
-            let was_read = self.run.0;
-            self.end_run();
-            self.run.0 = was_read && self.in_list;
-        }
-    }
-
-    /// Looks at the text between the last object and the next one, or the end.
-    fn separate(&mut self, start: usize) {
-        let between = &self.text[self.end..start];
-        let is_next_item = between.trim() == "," && start < self.text.len();
-        if self.in_list && !is_next_item {
-            let after = between.trim_start_matches([',', ' ', '\t', '\n']);
-            if !after.starts_with(']')
-                && !after.is_empty() | (start == self.text.len())
-                && self.run.0
-            {
-                let line = self.found.reading.documents.last().map_or(1, |document| document.line);
-                let text =
-                    "The list is cut off or elided behind this item; further items are unknown.";
-                self.found.remark(RemarkKind::Partial, line, text);
+        if outcome == Outcome::Read {
+            remarks::damage(&repaired, is_headless, self.found);
+            if let Some(first) = flattened {
+                remarks::flattened(first, self.found);
             }
-            self.in_list = false;
-            self.end_run();
         }
-        if !is_punctuation(between) {
-            self.end_run();
+        for (line, range) in repaired.orphans {
+            self.orphans(&self.text[start..][range], line);
         }
-        self.in_list |= between.trim_end().ends_with('[');
+        self.sequence.object(outcome, line, repaired.cut_at.is_some());
     }
 
-    fn end_run(&mut self) {
-        if let (false, Some(line)) = std::mem::take(&mut self.run) {
-            let text = "This looks like a part of a NATS reply, but too little of it is there to read it. \
-                        Save the whole reply, for example with `curl -o varz.json http://HOST:8222/varz`.";
-            self.found.remark(RemarkKind::Unreadable, line, text);
+    /// Reads the streams, consumers and accounts that an elision separated from their place in a document.
+    fn orphans(&mut self, text: &str, line: u32) {
+        if self.escapes < MAX_ESCAPES {
+            let mut inner = self.found.sibling();
+            Scan::new(text, line, self.escapes + 1, &mut inner).run();
+            let documents = inner.reading.documents.into_iter();
+            for document in documents.filter(|document| !matches!(document.kind, Kind::Reply(_))) {
+                self.found.document(document);
+            }
         }
     }
-}
 
-fn is_punctuation(text: &str) -> bool {
-    text.bytes().all(|byte| b" \t\n,[]{}".contains(&byte))
+    fn indent(&self, at: usize) -> usize {
+        let before = self.before(at);
+        before.len() - before.trim_start().len()
+    }
+
+    /// Passes the text between the last object and this one.
+    fn separate(&mut self, start: usize, length: usize) {
+        self.sequence.between(&self.text[self.end..start], self.found);
+        self.end = start + length;
+    }
 }

@@ -3,6 +3,9 @@
 /// Most bytes of a placeholder or of a note on an elision.
 const MAX_NOTE: usize = 120;
 
+/// Most bytes of a comment.
+const MAX_COMMENT: usize = 400;
+
 /// Words with which people mark what they left out.
 const OMISSIONS: [&str; 10] =
     ["...", "…", "snip", "omit", "truncat", "more", "redact", "remov", "elid", "skip"];
@@ -96,6 +99,13 @@ impl<'a> Tokens<'a> {
         self.clone().next()
     }
 
+    pub(super) fn pass_colon(&mut self) -> Option<()> {
+        let (blanks, _) = self.rest().split_once(':')?;
+        self.line = self.line.saturating_add(crate::pasted::breaks(blanks));
+        self.at += blanks.len() + 1;
+        Some(())
+    }
+
     pub(super) fn skip_line(&mut self) {
         self.at += self.rest().find('\n').unwrap_or(self.rest().len());
     }
@@ -116,7 +126,7 @@ impl<'a> Tokens<'a> {
                 [b' ' | b'\t' | b'\r', ..] => (None, 1),
                 [b'/', b'/' | b'*', ..]
                 | [b'#', b' ' | b'.', ..]
-                | [b'<', b'-', b'-' | b' ', ..] => self.comment(),
+                | [b'<', b'-' | b'=' | b'<', ..] => self.comment(),
                 _ => {
                     let (token, length) = token(rest);
                     (Some(token), length)
@@ -129,27 +139,27 @@ impl<'a> Tokens<'a> {
         }
     }
 
-    /// A comment is nothing, unless it says that something was left out. `# nats …` is the prompt of root.
+    /// A comment is nothing, unless it says that something was left out. One with JSON in it is foreign, and so is the
+    /// prompt of root. That also keeps a look ahead from passing the beginning of another document.
     fn comment(&mut self) -> (Option<Token<'a>>, usize) {
         let rest = self.rest();
-        let length = if rest.starts_with("/*") {
-            // One that is not closed soon is not a comment.
-            let Some(end) = rest[..rest.floor_char_boundary(8 * MAX_NOTE)].find("*/") else {
-                return (Some(Token::Foreign), 2);
-            };
-            self.line = self.line.saturating_add(crate::pasted::breaks(&rest[..end]));
-            end + 2
+        let near = &rest[..rest.floor_char_boundary(MAX_COMMENT)];
+        let end = if near.starts_with("/*") {
+            near.find("*/").map(|end| end + 2)
         } else {
-            rest.find('\n').unwrap_or(rest.len())
+            near.find('\n').or((near.len() == rest.len()).then_some(near.len()))
         };
-        let note = head(&rest[..length]);
-        if ["# nats ", "# curl ", "# wget ", "# kubectl "]
+        let is_prompt = ["# nats ", "# curl ", "# wget ", "# kubectl "]
             .iter()
-            .any(|command| note.starts_with(command))
-        {
+            .any(|command| near.starts_with(command));
+        let comment = end.map(|end| &near[..end]);
+        let Some(comment) =
+            comment.filter(|text| !is_prompt && !text.contains('{') && !text.contains("\":"))
+        else {
             return (Some(Token::Foreign), 1);
-        }
-        (is_omission(note).then_some(Token::Gap), length)
+        };
+        self.line = self.line.saturating_add(crate::pasted::breaks(comment));
+        (is_omission(comment).then_some(Token::Gap), comment.len())
     }
 }
 

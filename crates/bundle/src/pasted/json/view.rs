@@ -178,8 +178,6 @@ impl<'a> Fields<'a> {
     }
 
     pub(in crate::pasted) fn repeats_key(&self) -> bool {
-        let mut keys: Vec<&str> = self.0.iter().map(|(key, _)| &**key).collect();
-        keys.sort_unstable();
-        keys.windows(2).any(|pair| pair[0] == pair[1])
+        super::repeats(self.0.iter().map(|(key, _)| &**key))
     }
 }

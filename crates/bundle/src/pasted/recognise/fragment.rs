@@ -6,6 +6,9 @@ use super::{Context, Outcome, note, reply};
 use crate::pasted::json::{Fields, View};
 use crate::pasted::{Body, Document, Found, Kind, Node, RemarkKind, Value};
 
+/// Most servers whose connections are sorted into one reply each.
+const MAX_SERVERS: usize = 128;
+
 /// Keys of `/varz` that a configuration does not have.
 const VARZ: [&str; 18] = [
     "server_id",
@@ -60,7 +63,7 @@ pub(super) fn looks_like_nats(fields: &Fields<'_>) -> bool {
         || fields.count(&TELLING) > usize::from(fields.has(&["server_id"]))
         || fields.has(&["server_id", "now"])
         || fields.has(&["server_id", "server_name"])
-        || fields.inner("server").has(&["id", "ver"])
+        || fields.inner("server").has(&["name", "host", "id"])
         || fields.inner("state").has(&["first_seq"])
         || fields.inner("cluster").has_any(&["raft_group", "leader"])
         || fields.has(&["leader", "replicas"])
@@ -115,13 +118,18 @@ fn is_jetstream(fields: &Fields<'_>) -> bool {
         || fields.inner("config").has(&["max_memory", "max_storage"])
 }
 
-/// The field of a reply that an object is the end of.
-pub(in crate::pasted) fn field_of(node: &Node) -> Option<&'static str> {
-    let fields = View::Tree(node).fields();
-    if fields.has(&["seq", "time"]) {
+/// The name of the field whose value an object is, or the end of whose value, given the key that follows it.
+pub(in crate::pasted) fn field_of(fields: &Fields<'_>, next: &str) -> Option<&'static str> {
+    if fields.has_any(&["server_id", "server"]) {
+        None
+    } else if fields.has(&["seq", "time"]) {
         Some("server")
+    } else if fields.has(&["cluster_size"]) {
+        Some(if next.starts_with("\"limits\"") { "meta" } else { "meta_cluster" })
+    } else if fields.has(&["ha_assets"]) && !fields.has(&["name"]) {
+        Some("stats")
     } else {
-        (is_jetstream(&fields) && !fields.has(&["server_id"])).then_some("jetstream")
+        is_jetstream(fields).then_some("jetstream")
     }
 }
 
@@ -153,10 +161,15 @@ pub(super) fn read(
         {
             (Endpoint::JSZ, Some("meta_cluster"))
         }
-        None if is_whole_item && fields.has(&["cid", "ip", "port"]) => {
+        None if fields.has(&["cid", "ip", "port"])
+            && (is_whole_item || fields.has(&["server"])) =>
+        {
             let endpoint =
                 if fields.has(&["stop"]) { Endpoint::CONNZ_CLOSED } else { Endpoint::CONNZ };
             return Some(item(view.tree()?, endpoint, "connections", found));
+        }
+        None if is_whole_item && fields.has(&["account_name", "is_system"]) => {
+            (Endpoint::ACCOUNTZ_DETAIL, Some("account_detail"))
         }
         None if is_whole_item && fields.has(&["rid", "remote_id"]) => {
             return Some(item(view.tree()?, Endpoint::ROUTEZ, "routes", found));
@@ -187,18 +200,30 @@ fn part(tree: Node, endpoint: Endpoint, with_remark: bool, found: &mut Found) ->
     Outcome::Read
 }
 
-/// Adds an item of a list to the open reply that holds the items before it, or to a new one.
-fn item(node: Node, endpoint: Endpoint, list: &str, found: &mut Found) -> Outcome {
-    if let Some(Document { kind: Kind::Reply(last), body: Body::Tree(reply), .. }) =
-        found.reading.documents.last_mut()
-        && *last == endpoint
-        && reply.fields().len() == 1
-        && let Some(Node { value: Value::List { items, open: true }, .. }) = reply.get_mut(list)
-    {
-        items.push(node);
-        return Outcome::Read;
+/// Adds an item of a list to the open reply that holds the items before it, or to a new one. The connections of
+/// `nats server report connections --json` name their server, and come in no order of servers.
+fn item(mut node: Node, endpoint: Endpoint, list: &str, found: &mut Found) -> Outcome {
+    let server = node.take("server");
+    let id = server.as_ref().and_then(|server| server.text("id"));
+    let kind = Kind::Reply(endpoint.clone());
+    let recent =
+        found.reading.documents.iter_mut().rev().take(if id.is_some() { MAX_SERVERS } else { 1 });
+    for document in recent.filter(|document| document.kind == kind) {
+        if let Body::Tree(reply) = &mut document.body
+            && reply.text("server_id") == id
+            && reply.get("now").is_none() == id.is_none()
+            && let Some(Node { value: Value::List { items, open: true }, .. }) = reply.get_mut(list)
+        {
+            items.push(node);
+            return Outcome::Read;
+        }
     }
     let mut reply = Node::object(node.line, true);
+    for (from, to) in [("id", "server_id"), ("name", "server_name"), ("time", "now")] {
+        if let Some(value) = server.as_ref().and_then(|server| server.get(from)) {
+            reply.set(to, value.clone());
+        }
+    }
     reply.set(list, Node::list(node.line, vec![node], true));
     part(reply, endpoint, true, found)
 }

@@ -1,8 +1,13 @@
 //! Recognises responses of the JetStream API, and streams, consumers and accounts wherever they stand.
 
-use super::{Context, Outcome, account, add, error, note};
+use std::collections::BTreeSet;
+
+use super::{Context, Outcome, account, add, error, note, shortened};
 use crate::pasted::json::{Fields, View};
 use crate::pasted::{Found, Kind, RemarkKind};
+
+/// Most names in a remark.
+const MAX_NAMES: usize = 10;
 
 const API: &str = "io.nats.jetstream.api.v1.";
 
@@ -45,16 +50,13 @@ pub(super) fn read(
         return account::info(view, found);
     }
     if response.is_some() || fields.has(&["total", "offset", "limit"]) {
-        for (key, kind, state) in
-            [("streams", Kind::Stream, STREAM_STATE), ("consumers", Kind::Consumer, CONSUMER_STATE)]
-        {
+        for (key, listing, state) in [
+            ("streams", "$JS.API.STREAM.LIST", STREAM_STATE),
+            ("consumers", "$JS.API.CONSUMER.LIST", CONSUMER_STATE),
+        ] {
             let is_listed = response.is_some() || asset(&fields.first_of(key)).is_some();
             if fields.has(&[key]) && is_listed {
-                let source = subject.unwrap_or(if kind == Kind::Stream {
-                    "$JS.API.STREAM.LIST"
-                } else {
-                    "$JS.API.CONSUMER.LIST"
-                });
+                let source = subject.unwrap_or(listing);
                 return Some(list(view, fields, (key, source, state), found));
             }
         }
@@ -62,8 +64,9 @@ pub(super) fn read(
     if let Some((kind, source)) = asset(fields) {
         return Some(add(kind, subject.unwrap_or(source), view, found));
     }
-    if kind.is_some_and(|kind| kind.starts_with("io.nats.") && !kind.starts_with("io.nats.micro."))
-    {
+    if kind.is_some_and(|kind| {
+        ["io.nats.jetstream.", "io.nats.server."].iter().any(|prefix| kind.starts_with(prefix))
+    }) {
         let text = "This is a NATS advisory or API response that no check reads.";
         return Some(if view.is_open() { Outcome::Unusable } else { note(view, text, found) });
     }
@@ -126,25 +129,13 @@ fn list(
             !found.is_full()
         });
     }
-    let mut partial = |text| found.remark(RemarkKind::Partial, view.line(), text);
     let total = fields.get("total").and_then(View::count).unwrap_or(0);
     if outcome == Outcome::Read && total > items && !view.is_open() {
-        partial(format!("This page of `{source}` has {items} of {total} {key}."));
+        let text = format!("This page of `{source}` has {items} of {total} {key}.");
+        found.remark(RemarkKind::Partial, view.line(), text);
     }
-    let mut missing = Vec::new();
-    fields.get("missing").map(|names| {
-        names.all_items(|name| {
-            missing.extend(name.text().map(|name| format!("`{}`", super::shortened(&name))));
-            true
-        })
-    });
-    if !missing.is_empty() {
-        let count = missing.len();
-        missing.truncate(10);
-        let text = format!(
-            "`{source}` reports {count} of the {key} as missing, because no server answered for them: {}.",
-            missing.join(", ")
-        );
+    if let Some(names) = unavailable(fields) {
+        let text = format!("`{source}` reports {key} as missing or offline: {names}.");
         found.remark(RemarkKind::Trouble, view.line(), text);
         return outcome.max(Outcome::Named);
     }
@@ -153,6 +144,24 @@ fn list(
     }
     let what = if items == 0 { "is empty" } else { "has only names" };
     note(view, &format!("The list of {key} {what}. {state}"), found)
+}
+
+/// The names that a list reports as missing or offline, for a sentence.
+fn unavailable(fields: &Fields<'_>) -> Option<String> {
+    let mut names: BTreeSet<_> =
+        fields.inner("offline").0.into_iter().map(|(name, _)| name).collect();
+    if let Some(missing) = fields.get("missing") {
+        missing.all_items(|name| {
+            names.extend(name.text());
+            true
+        });
+    }
+    let mut shown: Vec<_> =
+        names.iter().take(MAX_NAMES).map(|name| format!("`{}`", shortened(name))).collect();
+    if names.len() > MAX_NAMES {
+        shown.push(format!("and {} more", names.len() - MAX_NAMES));
+    }
+    (!names.is_empty()).then(|| shown.join(", "))
 }
 
 fn configuration(view: View<'_>, fields: &Fields<'_>, found: &mut Found) -> Option<Outcome> {

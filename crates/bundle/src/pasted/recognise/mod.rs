@@ -72,7 +72,7 @@ pub(super) fn object(
     }
     let mut outcome = Outcome::Foreign;
     for (key, value) in &fields.0 {
-        let is_named = ["health", "varz", "jsz", "connz", "routez", "data"]
+        let is_named = ["health", "varz", "jsz", "connz", "routez", "data", "connection_info"]
             .iter()
             .any(|name| key.contains(name));
         let is_expected = is_named
@@ -81,7 +81,7 @@ pub(super) fn object(
         outcome = outcome.max(wrapped(*value, inner, found));
     }
     if outcome == Outcome::Foreign && context.depth == 0 {
-        if fragment::looks_like_nats(fields) {
+        if fragment::looks_like_nats(fields) || (view.is_open() && fields.has(&["server_id"])) {
             return Outcome::Unusable;
         }
         if !view.is_open() {

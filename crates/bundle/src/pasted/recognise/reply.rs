@@ -93,9 +93,7 @@ pub(super) fn endpoint(fields: &Fields<'_>, is_expected: bool) -> Option<Endpoin
     let user = ["user", "account", "account_name", "user_name", "permissions", "expires"];
     match by_keys(|keys| fields.has(keys)) {
         Some(Endpoint::CONNZ) => Some(connections(fields)),
-        Some(Endpoint::ACCOUNTZ) if fields.get("accounts").and_then(View::count).is_some() => {
-            Some(Endpoint::JSZ)
-        }
+        Some(Endpoint::ACCOUNTZ) if fields.has(&["memory"]) => Some(Endpoint::JSZ),
         Some(Endpoint::USER_INFO) if !is_expected || !fields.has_only(&user) => None,
         Some(endpoint) => Some(endpoint),
         None if fields.has(&["server_id", "now", "disabled"]) => Some(Endpoint::JSZ),

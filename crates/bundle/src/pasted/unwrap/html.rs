@@ -21,53 +21,57 @@ const ENTITIES: [(&str, char); 10] = [
 ];
 
 /// Tags that end a line on the screen.
-const BLOCKS: [&str; 9] = ["br", "/p", "/div", "/tr", "/li", "pre", "/pre", "/h1", "/h2"];
+const BLOCKS: [&str; 7] = ["/p", "/div", "/tr", "/li", "/pre", "/h1", "/h2"];
 
 /// Tags that show that a line begins with HTML. Markdown with `<details>` is not a page.
 const OPENINGS: [&str; 9] =
     ["!doctype", "html", "head", "body", "meta", "div", "span", "table", "p"];
 
+/// What shows that the lines of a page matter: output of the `nats` tool, mail quoting, or an elision.
+const LAID_OUT: [&str; 9] =
+    ["│", "&#9474;", "+--", "Information", "nats: ", ">&gt;", "...", "…", ">//"];
+
 pub(super) fn to_text(text: &str) -> Option<String> {
-    if !holds(text, "<") && !holds(text, "&") {
-        return None;
-    }
-    let is_page = lines(text).any(|line| {
-        tag_name(line.trim_start()).is_some_and(|name| is_one_of(name, &OPENINGS[..2]))
-    }) || tag_name(text.trim_start())
-        .is_some_and(|name| is_one_of(name, &OPENINGS) && !holds(text, "```"));
+    memchr::memchr2(b'<', b'&', text.as_bytes())?;
+    let is_excerpt = tag_name(text.trim_start()).is_some_and(|name| is_one_of(name, &OPENINGS));
     // Quotes as entities, or breaks as tags, where JSON has them.
-    let is_markup =
-        ["&quot;:", "&#34;:", "{<br"].iter().any(|sign| outside_strings(text, sign).is_some());
-    if is_page || is_markup {
+    let is_markup = || {
+        ["&quot;:", "&#34;:", "{<br"]
+            .iter()
+            .any(|sign| outside_strings(text, sign).next().is_some())
+    };
+    if (is_excerpt && !holds(text, "```")) || is_markup() {
         return Some(strip(text));
     }
-    let (mut plain, mut rest) = (String::new(), text);
-    while let Some(start) =
-        outside_strings(rest, "<pre>").or_else(|| outside_strings(rest, "<pre "))
-    {
-        // One search for the last block keeps this linear.
-        let end = rest
-            .rfind("</pre>")
-            .filter(|end| *end > start)
-            .map_or(rest.len(), |end| end + "</pre>".len());
-        plain.push_str(&rest[..start]);
-        plain.push_str(&strip(&rest[start..end]));
-        rest = &rest[end..];
+    let (mut plain, mut copied) = (String::new(), 0);
+    let has_block = ["<pre", "<html", "<HTML", "<code"].iter().any(|tag| holds(text, tag));
+    for start in has_block.then(|| outside_strings(text, "<"))? {
+        let name = tag_name(&text[start..])
+            .filter(|name| start >= copied && is_one_of(name, &["pre", "html", "code"]));
+        if let Some(name) = name {
+            let end = start + through(&text[start..], &format!("</{name}>"));
+            plain.push_str(&text[copied..start]);
+            plain.push_str(&strip(&text[start..end]));
+            copied = end;
+        }
     }
-    (rest.len() < text.len()).then(|| plain + rest)
+    (copied > 0).then(|| plain + &text[copied..])
 }
 
-/// Where a text first stands outside of JSON strings.
-fn outside_strings(text: &str, sign: &str) -> Option<usize> {
-    holds(text, sign).then_some(())?;
+/// The places where a text stands outside of JSON strings.
+fn outside_strings<'a>(text: &'a str, sign: &'a str) -> impl Iterator<Item = usize> {
     let mut at = 0;
-    for (outside, string) in lines(text).flat_map(around_strings) {
-        if let Some(within) = outside.find(sign) {
-            return Some(at + within);
-        }
+    let searched = if holds(text, sign) { text } else { "" };
+    lines(searched).flat_map(around_strings).flat_map(move |(outside, string)| {
+        let start = at;
         at += outside.len() + string.len();
-    }
-    None
+        outside.match_indices(sign).map(move |(within, _)| start + within)
+    })
+}
+
+/// The length of a text up to and including an end. As in a browser, what never ends takes all of the text.
+fn through(text: &str, end: &str) -> usize {
+    text.find(end).map_or(text.len(), |at| at + end.len())
 }
 
 fn is_one_of(name: &str, names: &[&str]) -> bool {
@@ -89,13 +93,11 @@ fn tag_name(text: &str) -> Option<&str> {
 
 /// Removes tags, scripts, styles and comments, and replaces entities.
 ///
-/// A tag such as `<br>` breaks the line unless the file does so next to it. Lines that the file does not have are
-/// counted from the line on which they stand.
+/// A tag such as `<br>` in the middle of a line of the file becomes a space, so that lines keep their numbers. Only
+/// if the layout matters does it become a line break, and then the numbers are those on the screen.
 fn strip(html: &str) -> String {
     let (mut text, mut rest) = (String::with_capacity(html.len()), html);
-    // Line breaks that were added for tags, which later blank lines make up for.
-    let mut added = 0_u32;
-    let mut in_pre = false;
+    let needs_lines = LAID_OUT.iter().any(|sign| holds(html, sign));
     while let Some(at) = memchr::memchr2(b'<', b'&', rest.as_bytes()) {
         text.push_str(&rest[..at]);
         rest = &rest[at..];
@@ -103,23 +105,12 @@ fn strip(html: &str) -> String {
             text.push(character);
             rest = &rest[length..];
         } else if let Some((name, length)) = markup(rest) {
-            let inner = breaks(&rest[..length]);
-            let repaid = inner.min(added);
-            added -= repaid;
-            text.extend((repaid..inner).map(|_| '\n'));
+            text.extend((0..breaks(&rest[..length])).map(|_| '\n'));
             rest = &rest[length..];
-            in_pre = (in_pre || is_one_of(name, &["pre"])) && !is_one_of(name, &["/pre"]);
-            let ends_line = is_one_of(name, &BLOCKS[..1])
-                || (is_one_of(name, &BLOCKS) && !text.is_empty() && !text.ends_with('\n'));
+            let is_filled = !text.is_empty() && !text.ends_with('\n');
+            let ends_line = is_one_of(name, &["br"]) || (is_one_of(name, &BLOCKS) && is_filled);
             if ends_line && !is_at_line_end(rest) {
-                if is_one_of(name, &BLOCKS[..1])
-                    || name.starts_with('/') && !in_pre && is_row(&text)
-                {
-                    text.push('\n');
-                    added += 1;
-                } else {
-                    text.push(' ');
-                }
+                text.push(if needs_lines { '\n' } else { ' ' });
             }
         } else {
             text.push_str(&rest[..1]);
@@ -127,11 +118,6 @@ fn strip(html: &str) -> String {
         }
     }
     text + rest
-}
-
-/// Whether the line that was just written is long enough to be a row of its own. Labels are not.
-fn is_row(text: &str) -> bool {
-    !text.ends_with(' ')
 }
 
 /// Whether only closing tags follow on this line of the file.
@@ -143,16 +129,14 @@ fn is_at_line_end(mut rest: &str) -> bool {
     rest.is_empty() || rest.starts_with('\n')
 }
 
-/// The name and the length of the tag, comment, script or style at the start of a text. One that never ends takes
-/// the rest of the text, as in a browser.
+/// The name and the length of the tag, comment, script or style at the start of a text.
 fn markup(rest: &str) -> Option<(&str, usize)> {
-    let through = |end: &str| rest.find(end).map_or(rest.len(), |at| at + end.len());
     if rest.starts_with("<!--") {
-        return Some(("", through("-->")));
+        return Some(("", through(rest, "-->")));
     }
     let name = tag_name(rest)?;
     let is_hidden = is_one_of(name, &["script", "style", "title"]);
-    Some((name, if is_hidden { through(&format!("</{name}>")) } else { through(">") }))
+    Some((name, if is_hidden { through(rest, &format!("</{name}>")) } else { through(rest, ">") }))
 }
 
 fn entity(rest: &str) -> Option<(char, usize)> {

@@ -77,6 +77,7 @@ pub(super) fn of_object(fields: &Fields<'_>) -> Option<Other> {
     let jetstream = fields.inner("jetstream");
     let is_state = fields.has_any(&[
         "server_id",
+        "ver",
         "http_host",
         "now",
         "mem",

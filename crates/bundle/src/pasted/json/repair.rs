@@ -377,6 +377,10 @@ impl<'a> Parser<'a> {
     }
 
     fn gap(&mut self, line: u32) {
+        // Whole lines that are missing may have closed this container, and opened the one that goes on behind them.
+        if line > self.line {
+            self.outer.iter_mut().for_each(Frame::set_open);
+        }
         if self.top.key.is_some() {
             self.add(Node::new(line, Value::Unknown));
         }

@@ -63,8 +63,8 @@ fn any_lines_of_varz_may_be_elided() {
             let text =
                 [&lines[..from], &[marks[from % marks.len()]], &lines[to..]].concat().join("\n");
             let reading = read(&text);
+            assert_eq!((reading.documents.len(), reading.remarks[0].kind), (1, Partial), "{text}");
             let tree = only(&reading);
-            assert_eq!(reading.remarks[0].kind, Partial, "{text}");
             // Between two objects of the same depth, a gap cannot show that it ended one and began the next.
             let crosses = lines[from..to].iter().any(|line| line.ends_with("},"))
                 && lines[to].starts_with("    ");

@@ -9,7 +9,7 @@ pub(super) struct Frame {
     /// Indentation of the line on which it begins, and of its members.
     pub(super) indent: usize,
     pub(super) member_indent: Option<usize>,
-    /// The number of fields before its first gap.
+    /// The number of members before its first gap.
     before_gap: Option<usize>,
 }
 
@@ -35,19 +35,37 @@ impl Frame {
 
     pub(super) fn mark_gap(&mut self) {
         self.set_open();
-        self.before_gap.get_or_insert(self.node.fields().len());
+        self.before_gap.get_or_insert(self.members());
+    }
+
+    /// Marks a gap in the member that is being read, which itself began before it.
+    pub(super) fn mark_gap_inside(&mut self) {
+        self.set_open();
+        self.before_gap.get_or_insert(self.members() + 1);
+    }
+
+    fn members(&self) -> usize {
+        self.node.fields().len() + self.node.items().len()
+    }
+
+    pub(super) fn drop_behind_gap(&mut self) {
+        let kept = self.before_gap.unwrap_or(usize::MAX);
+        match &mut self.node.value {
+            Value::List { items, .. } => items.truncate(kept),
+            Value::Object { fields, .. } => fields.truncate(kept),
+            _ => {}
+        }
     }
 
     /// Whether it repeats a key. Behind a gap, a repeated key shows that the text went on in another object of the
     /// same kind, so the fields there are dropped instead.
     pub(super) fn repeats_key(&mut self) -> bool {
-        let Value::Object { fields, .. } = &mut self.node.value else { return false };
         let repeats =
-            |fields: &[(String, Node)]| super::repeats(fields.iter().map(|(key, _)| key.as_str()));
-        if !repeats(fields) {
+            |node: &Node| super::repeats(node.fields().iter().map(|(key, _)| key.as_str()));
+        if !repeats(&self.node) {
             return false;
         }
-        fields.truncate(self.before_gap.unwrap_or(fields.len()));
-        repeats(fields)
+        self.drop_behind_gap();
+        repeats(&self.node)
     }
 }

@@ -108,6 +108,9 @@ impl<'a> Parser<'a> {
     fn run(mut self) -> Repaired {
         let is_closed = loop {
             let next = self.tokens.next();
+            // A bracket that does not fit shows, late, that an earlier gap led into another container.
+            self.after_gap |= self.result.gaps.is_some()
+                && matches!(next.token, Token::Close(bracket) if self.top.is_list() != (bracket == b']'));
             if self.after_gap && next.token != Token::Gap && !self.realign(next) {
                 continue;
             }
@@ -379,7 +382,7 @@ impl<'a> Parser<'a> {
     fn gap(&mut self, line: u32) {
         // Whole lines that are missing may have closed this container, and opened the one that goes on behind them.
         if line > self.line {
-            self.outer.iter_mut().for_each(Frame::set_open);
+            self.outer.iter_mut().for_each(Frame::mark_gap_inside);
         }
         if self.top.key.is_some() {
             self.add(Node::new(line, Value::Unknown));
@@ -424,6 +427,12 @@ impl<'a> Parser<'a> {
             let members = self.top.member_indent.or(step.map(|step| self.top.indent + step));
             let is_misfit = !self.outer.is_empty()
                 && in_list.is_some_and(|in_list| in_list != self.top.is_list());
+            // The text goes on in another container, and nothing shows how many of those around it are others too.
+            while is_misfit && !self.outer.is_empty() {
+                self.top.drop_behind_gap();
+                self.close();
+                self.top.mark_gap();
+            }
             if is_misfit || members.is_some_and(|members| indent > members) {
                 self.pass_orphan(next);
                 return false;

@@ -10,6 +10,9 @@ const MAX_COMMENT: usize = 400;
 const OMISSIONS: [&str; 10] =
     ["...", "…", "snip", "omit", "truncat", "more", "redact", "remov", "elid", "skip"];
 
+/// At the start of a line, these are no values.
+const BRACKETED_DOTS: [&str; 4] = ["[...]", "[…]", "{...}", "{…}"];
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Token<'a> {
     /// `{` or `[`.
@@ -127,6 +130,13 @@ impl<'a> Tokens<'a> {
                 [b'/', b'/' | b'*', ..]
                 | [b'#', b' ' | b'.', ..]
                 | [b'<', b'-' | b'=' | b'<', ..] => self.comment(),
+                [b'[' | b'{', ..]
+                    if indent.is_some()
+                        && let Some(dots) =
+                            BRACKETED_DOTS.iter().find(|dots| rest.starts_with(**dots)) =>
+                {
+                    (Some(Token::Gap), dots.len())
+                }
                 _ => {
                     let (token, length) = token(rest);
                     (Some(token), length)

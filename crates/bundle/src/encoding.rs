@@ -72,10 +72,10 @@ impl<'a> Decoded<'a> {
 
 /// Whether bytes begin with ASCII text in one byte for each character.
 fn is_narrow(bytes: &[u8]) -> bool {
-    bytes.get(..RUN).is_some_and(|run| run.iter().all(is_ascii_text))
+    bytes.get(..RUN).is_some_and(|run| run.iter().copied().all(is_ascii_text))
 }
 
-fn is_ascii_text(byte: &u8) -> bool {
+fn is_ascii_text(byte: u8) -> bool {
     byte.is_ascii_graphic() || byte.is_ascii_whitespace()
 }
 
@@ -83,7 +83,7 @@ fn is_ascii_text(byte: &u8) -> bool {
 fn narrow_length(bytes: &[u8]) -> usize {
     let is_wide = |at: &usize| {
         let units = bytes.get(*at..at + RUN).map(|run| run.as_chunks::<2>().0);
-        units.is_some_and(|units| units.iter().all(|[low, high]| is_ascii_text(low) && *high == 0))
+        units.is_some_and(|units| units.iter().all(|[low, high]| is_ascii_text(*low) && *high == 0))
     };
     let mut starts = memchr::memchr_iter(0, bytes).filter_map(|zero| zero.checked_sub(1));
     starts

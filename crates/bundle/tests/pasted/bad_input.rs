@@ -69,8 +69,7 @@ fn long_runs_of_any_piece_are_passed() {
 
 #[test]
 fn documents_and_remarks_are_limited() {
-    let mut limits = Limits::default();
-    limits.max_entries = 3;
+    let limits = Limits { max_entries: 3, ..Limits::default() };
     let reading = pasted::read("{\"status\":\"ok\"}\n".repeat(9).as_bytes(), &limits);
     assert_eq!(
         (reading.documents.len(), reading.remarks[0].kind, reading.remarks[0].line),

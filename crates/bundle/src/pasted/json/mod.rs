@@ -1,7 +1,6 @@
 //! Finds JSON in a text, and repairs what is cut off or elided.
 
 mod flattened;
-mod frame;
 mod remarks;
 mod repair;
 mod scan;

@@ -103,11 +103,10 @@ impl<'a, 'f> Scan<'a, 'f> {
     /// Reads what begins with a brace or a quote, and returns its length.
     fn candidate(&mut self, start: usize) -> usize {
         let rest = &self.text[start..];
-        if rest.starts_with('"') {
+        if let Some(inner) = rest.strip_prefix('"') {
             let is_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"_-./$".contains(byte);
-            let name = rest[1..].bytes().take_while(is_name).count();
-            let is_key =
-                name > 0 && rest[1 + name..].starts_with('"') && key_length(rest).is_some();
+            let name = inner.bytes().take_while(is_name).count();
+            let is_key = name > 0 && inner[name..].starts_with('"') && key_length(rest).is_some();
             return if is_key { self.damaged(start) } else { 1 };
         }
         let inner = rest[1..].trim_ascii_start();

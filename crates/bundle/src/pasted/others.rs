@@ -77,6 +77,7 @@ pub(super) fn of_object(fields: &Fields<'_>) -> Option<Other> {
     let jetstream = fields.inner("jetstream");
     let is_state = fields.has_any(&[
         "server_id",
+        "ver",
         "http_host",
         "now",
         "mem",
@@ -172,7 +173,18 @@ fn is_seed(word: &str) -> bool {
 }
 
 fn is_own_report(text: &str) -> bool {
-    ["hindsight explain ", "\n- **How sure**: ", "\ndo first  ", " cut or damaged, ", "[checks."]
-        .iter()
-        .any(|sign| holds(text, sign))
+    [
+        "hindsight explain ",
+        "\n- **How sure**: ",
+        "\ndo first  ",
+        " cut or damaged, ",
+        "[checks.",
+        "[[accepted]]",
+        "[[allowed_mix]]",
+        "[[retired]]",
+        "[[may_be_zero]]",
+        "[inventory.",
+    ]
+    .iter()
+    .any(|sign| holds(text, sign))
 }

@@ -1,11 +1,22 @@
 //! Builds a tree from JSON that may be cut off, elided or edited, and keeps only what is whole.
-//!
-//! An elision may swallow brackets, so behind one the indentation decides where the text continues. Indentation also
-//! tells the next document from a member of one that was cut off.
 
+mod frame;
+mod layout;
+
+use std::ops::Range;
+
+use self::frame::Frame;
 use super::scalar;
 use super::token::{Placed, Token, Tokens};
 use crate::pasted::{MAX_DEPTH, MAX_TREE, Node, Value};
+
+/// Most values in a tree. Each takes about 100 bytes, however short its text is.
+pub(super) const MAX_VALUES: usize = 4_000_000;
+
+const DOTS: [&str; 2] = ["\"...\"", "\"…\""];
+
+/// Most bytes of a line inside a document that is passed over because it is not JSON.
+const MAX_FOREIGN: usize = 200;
 
 /// A limit of trees.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,32 +34,10 @@ pub(super) struct Repaired {
     pub(super) cut_at: Option<u32>,
     /// The first line on which something was left out or replaced, and the number of such places.
     pub(super) gaps: Option<(u32, usize)>,
+    /// Parts behind a gap that lie in a container whose beginning was left out, each with its first line.
+    pub(super) orphans: Vec<(u32, Range<usize>)>,
     pub(super) repeats_key: bool,
     pub(super) limit: Option<Exceeded>,
-}
-
-/// An object or a list that is being read.
-struct Frame {
-    node: Node,
-    /// The key that waits for its value.
-    key: Option<String>,
-    /// Indentation of the line on which it begins, and of its members.
-    indent: usize,
-    member_indent: Option<usize>,
-    /// The number of fields before its first gap.
-    before_gap: Option<usize>,
-}
-
-impl Frame {
-    fn is_list(&self) -> bool {
-        matches!(self.node.value, Value::List { .. })
-    }
-
-    fn set_open(&mut self) {
-        if let Value::List { open, .. } | Value::Object { open, .. } = &mut self.node.value {
-            *open = true;
-        }
-    }
 }
 
 struct Parser<'a> {
@@ -59,6 +48,9 @@ struct Parser<'a> {
     /// Indentation and number of the line of the last token.
     indent: usize,
     line: u32,
+    /// Indentation of the first field that begins a line.
+    field_indent: Option<usize>,
+    values: usize,
     /// Whether the text is known to be valid, so that its layout means nothing.
     is_valid: bool,
     is_headless: bool,
@@ -76,20 +68,11 @@ pub(super) fn damaged(text: &str, line: u32, indent: usize) -> Repaired {
     Parser::new(text, line, indent).run()
 }
 
-fn frame(bracket: u8, line: u32, indent: usize) -> Frame {
-    let node = if bracket == b'[' {
-        Node::list(line, Vec::new(), false)
-    } else {
-        Node::object(line, false)
-    };
-    Frame { node, key: None, indent, member_indent: None, before_gap: None }
-}
-
 impl<'a> Parser<'a> {
     fn new(text: &'a str, line: u32, indent: usize) -> Self {
         let mut tokens = Tokens::new(text, line);
         let is_headless = text.starts_with('"');
-        let mut top = frame(text.bytes().next().unwrap_or(b'{'), line, indent);
+        let mut top = Frame::new(text.bytes().next().unwrap_or(b'{'), line, indent);
         if is_headless {
             top.set_open();
             top.indent = 0;
@@ -102,6 +85,7 @@ impl<'a> Parser<'a> {
             length: tokens.at,
             cut_at: None,
             gaps: None,
+            orphans: Vec::new(),
             repeats_key: false,
             limit: None,
         };
@@ -112,6 +96,8 @@ impl<'a> Parser<'a> {
             outer,
             indent,
             line,
+            field_indent: None,
+            values: 0,
             is_valid: false,
             is_headless,
             after_gap: false,
@@ -122,6 +108,9 @@ impl<'a> Parser<'a> {
     fn run(mut self) -> Repaired {
         let is_closed = loop {
             let next = self.tokens.next();
+            // A bracket that does not fit shows, late, that an earlier gap led into another container.
+            self.after_gap |= self.result.gaps.is_some()
+                && matches!(next.token, Token::Close(bracket) if self.top.is_list() != (bracket == b']'));
             if self.after_gap && next.token != Token::Gap && !self.realign(next) {
                 continue;
             }
@@ -135,18 +124,21 @@ impl<'a> Parser<'a> {
         if !is_closed {
             let is_fragment = self.is_headless && self.outer.is_empty() && self.top.key.is_none();
             self.result.cut_at = (!is_fragment).then_some(self.line);
+            if self.top.key.is_some() {
+                self.add(Node::new(self.line, Value::Unknown));
+            }
             self.top.set_open();
             while self.close() {
                 self.top.set_open();
             }
         }
-        self.finish_top();
+        self.result.repeats_key |= self.top.repeats_key();
         Repaired { node: self.top.node, ..self.result }
     }
 
     /// Takes one token, and says whether it closed the document. `None` if it is not a part of it.
     fn step(&mut self, next: Placed<'a>) -> Option<bool> {
-        if self.tokens.at > MAX_TREE {
+        if self.tokens.at > MAX_TREE || self.values > MAX_VALUES {
             self.result.limit.get_or_insert(Exceeded::Size);
             self.top.set_open();
         }
@@ -164,7 +156,10 @@ impl<'a> Parser<'a> {
             Token::Comma => {}
             Token::Gap if self.top.key.is_some() && self.ends_value() => self.unknown(next.line),
             Token::Gap => self.gap(next.line),
-            Token::Key(key) => self.key(key, next.line)?,
+            Token::Key(key) => {
+                self.field_indent = self.field_indent.or(next.indent);
+                self.key(key, next.line)?;
+            }
             Token::Open(bracket) => self.open(bracket, next)?,
             Token::Close(bracket) => return Some(self.close_with(bracket, next.line)),
             Token::Text(text) | Token::Word(text) => self.value(text, next)?,
@@ -172,19 +167,6 @@ impl<'a> Parser<'a> {
             Token::End => return None,
         }
         Some(false)
-    }
-
-    /// Whether a bracket at the start of a line is too far left to be a member.
-    fn begins_document(&self, next: Placed<'_>) -> bool {
-        let root = self.outer.first().unwrap_or(&self.top);
-        let is_left = next.indent.is_some_and(|indent| {
-            // A document that began with a field on its first line is compact.
-            root.member_indent
-                .map_or(indent <= root.indent, |members| indent <= root.indent && indent < members)
-        });
-        matches!(next.token, Token::Open(_))
-            && is_left
-            && !self.tokens.rest().starts_with(['.', '…'])
     }
 
     fn key(&mut self, key: &str, line: u32) -> Option<()> {
@@ -195,6 +177,15 @@ impl<'a> Parser<'a> {
             self.gap(line);
             self.after_gap = false;
             self.close().then_some(())?;
+            self.top.mark_gap();
+        }
+        if !self.is_valid && DOTS.contains(&key) {
+            // `"...": "..."` keeps the text valid, and is a gap all the same.
+            if matches!(self.tokens.peek().token, Token::Text(_) | Token::Word(_)) {
+                self.tokens.next();
+            }
+            self.gap(line);
+            return Some(());
         }
         let name = if let Some(Value::Text(name)) = scalar(key) { name } else { key.to_owned() };
         self.top.key = Some(name);
@@ -202,27 +193,26 @@ impl<'a> Parser<'a> {
     }
 
     fn open(&mut self, bracket: u8, next: Placed<'_>) -> Option<()> {
-        if !self.top.is_list() && self.top.key.is_none() {
-            // Where a field should be, `[...]` and `{...}` are gaps, and anything else is another document.
-            let mut ahead = self.tokens.clone();
-            (ahead.next().token == Token::Gap && matches!(ahead.next().token, Token::Close(_)))
-                .then_some(())?;
-            self.tokens = ahead;
-            self.gap(next.line);
-            return Some(());
+        let mut ahead = self.tokens.clone();
+        let first = ahead.next();
+        if self.top.key.is_none() {
+            // Unless they are the value of a field, `[...]` and `{...}` stand for any number of members.
+            if first.token == Token::Gap && matches!(ahead.next().token, Token::Close(_)) {
+                self.tokens = ahead;
+                self.gap(next.line);
+                return Some(());
+            }
+            self.top.is_list().then_some(())?;
         }
-        // A prompt such as `[ops@host ~]$`.
-        let rest = self.tokens.rest();
-        let is_word = rest.starts_with(char::is_alphabetic)
-            && !["true", "false", "null"].iter().any(|word| rest.starts_with(word));
-        if is_word && next.indent == Some(0) {
+        // A prompt such as `[ops@host ~]$`, or `[#1]` of `nats sub`.
+        if matches!(first.token, Token::Word(word) if word.contains(['@', '#'])) {
             return None;
         }
         if self.outer.len() + 1 >= MAX_DEPTH {
             self.result.limit = Some(Exceeded::Depth);
             return None;
         }
-        let inner = frame(bracket, next.line, self.indent);
+        let inner = Frame::new(bracket, next.line, self.indent);
         self.outer.push(std::mem::replace(&mut self.top, inner));
         Some(())
     }
@@ -238,6 +228,7 @@ impl<'a> Parser<'a> {
             if !self.close() {
                 return true;
             }
+            self.top.mark_gap();
         }
         !self.close()
     }
@@ -245,9 +236,9 @@ impl<'a> Parser<'a> {
     /// Adds the innermost container to the one around it. `false` if there is none.
     fn close(&mut self) -> bool {
         let Some(parent) = self.outer.pop() else { return false };
-        self.finish_top();
+        self.result.repeats_key |= self.top.repeats_key();
         let inner = std::mem::replace(&mut self.top, parent).node;
-        // `{...}` in a list stands for any number of items.
+        // An item of which nothing is left only shows that the list is incomplete.
         if self.top.is_list()
             && inner.is_open()
             && inner.fields().is_empty()
@@ -260,22 +251,9 @@ impl<'a> Parser<'a> {
         true
     }
 
-    /// Looks for repeated keys. Behind a gap they show that the text went on in another object of the same kind.
-    fn finish_top(&mut self) {
-        let Value::Object { fields, .. } = &mut self.top.node.value else { return };
-        let repeats = |fields: &[(String, Node)]| {
-            let mut keys: Vec<&str> = fields.iter().map(|(key, _)| key.as_str()).collect();
-            keys.sort_unstable();
-            keys.windows(2).any(|pair| pair[0] == pair[1])
-        };
-        if repeats(fields) {
-            fields.truncate(self.top.before_gap.unwrap_or(fields.len()));
-            self.result.repeats_key |= repeats(fields);
-        }
-    }
-
     fn add(&mut self, node: Node) {
         let key = self.top.key.take();
+        self.values += 1;
         // Beyond the limit, only containers that began before it are completed.
         if self.result.limit.is_some() && node.fields().is_empty() && node.items().is_empty() {
             return;
@@ -291,7 +269,7 @@ impl<'a> Parser<'a> {
         if self.is_valid {
             if !self.top.is_list() && self.top.key.is_none() {
                 // The colon is on another line than its key.
-                self.tokens.at += self.tokens.rest().find(':')? + 1;
+                self.tokens.pass_colon()?;
                 return self.key(text, next.line);
             }
             self.add(Node::new(next.line, scalar(text).unwrap_or(Value::Unknown)));
@@ -300,11 +278,11 @@ impl<'a> Parser<'a> {
         if !self.top.is_list() && self.top.key.is_none() {
             return self.foreign(next);
         }
-        let is_text = text.starts_with('"');
-        let is_elided = is_text && self.top.is_list() && matches!(text, "\"...\"" | "\"…\"");
+        let is_delimited = text.starts_with('"') || matches!(text, "true" | "false" | "null");
         match scalar(text) {
-            Some(_) if is_elided => self.gap(next.line),
-            Some(value) if self.is_whole(is_text) => self.add(Node::new(next.line, value)),
+            Some(_) if DOTS.contains(&text) && self.top.is_list() => self.gap(next.line),
+            Some(_) if DOTS.contains(&text) => self.unknown(next.line),
+            Some(value) if self.is_whole(is_delimited) => self.add(Node::new(next.line, value)),
             _ if self.ends_value() && next.indent != Some(0) => self.unknown(next.line),
             _ => return self.foreign(next),
         }
@@ -317,12 +295,12 @@ impl<'a> Parser<'a> {
     }
 
     /// Whether the value just read cannot have been shortened by a cut, or lengthened by what was glued to it.
-    fn is_whole(&self, is_text: bool) -> bool {
+    fn is_whole(&self, is_delimited: bool) -> bool {
         let after = self.tokens.peek();
         match after.token {
             Token::Comma | Token::Close(_) | Token::Key(_) => true,
-            Token::Gap | Token::End => is_text,
-            _ => is_text && after.indent.is_some(),
+            Token::Gap | Token::End => is_delimited,
+            _ => is_delimited && after.indent.is_some(),
         }
     }
 
@@ -331,7 +309,7 @@ impl<'a> Parser<'a> {
         let mut ahead = self.tokens.clone();
         // A long line is a compact document, and searching its end again and again would not be linear.
         let rest = ahead.rest();
-        let end = rest.bytes().take(200).position(|byte| byte == b'\n')?;
+        let end = rest.bytes().take(MAX_FOREIGN).position(|byte| byte == b'\n')?;
         let is_command =
             ["curl ", "nats ", "wget ", "{"].iter().any(|sign| rest[..end].contains(sign));
         ahead.at += end;
@@ -344,11 +322,11 @@ impl<'a> Parser<'a> {
             Token::Open(_) => self.top.is_list() && after.indent > Some(root.indent),
             _ => false,
         };
-        let passed = &self.tokens.passed_since(next.start);
+        let passed = self.tokens.passed_since(next.start);
         (goes_on
             && !is_command
             && !passed.ends_with(['{', '['])
-            && !matches!(*passed, "$" | "curl" | "nats"))
+            && !matches!(passed, "$" | "curl" | "nats"))
         .then_some(())?;
         self.tokens = ahead;
         self.gap(next.line);
@@ -366,49 +344,19 @@ impl<'a> Parser<'a> {
     }
 
     fn gap(&mut self, line: u32) {
+        // Whole lines that are missing may have closed this container, and opened the one that goes on behind them.
+        if line > self.line {
+            self.outer.iter_mut().for_each(Frame::mark_gap_inside);
+        }
         if self.top.key.is_some() {
             self.add(Node::new(line, Value::Unknown));
         }
         self.count_gap(line);
-        self.top.set_open();
-        self.top.before_gap.get_or_insert(self.top.node.fields().len());
+        self.top.mark_gap();
         self.after_gap = true;
     }
 
     fn count_gap(&mut self, line: u32) {
         self.result.gaps.get_or_insert((line, 0)).1 += 1;
-    }
-
-    /// Finds the container in which the text continues behind a gap. `false` if the token is passed over, because
-    /// it lies in a container whose beginning was left out.
-    fn realign(&mut self, next: Placed<'_>) -> bool {
-        if next.token == Token::Comma {
-            return false;
-        }
-        let is_close = matches!(next.token, Token::Close(_));
-        let is_json = is_close
-            || matches!(
-                next.token,
-                Token::Key(_) | Token::Open(_) | Token::Text(_) | Token::Word(_)
-            );
-        let root = self.outer.first().unwrap_or(&self.top);
-        let step = root.member_indent.filter(|members| *members > root.indent || self.is_headless);
-        if let Some(indent) = next.indent.filter(|_| is_json && step.is_some()) {
-            while indent + usize::from(is_close) <= self.top.indent && self.close() {
-                self.top.set_open();
-                self.top.before_gap.get_or_insert(self.top.node.fields().len());
-            }
-            if self
-                .top
-                .member_indent
-                .is_some_and(|members| indent + usize::from(is_close) > members)
-            {
-                self.tokens.skip_line();
-                self.result.length = self.tokens.at;
-                return false;
-            }
-        }
-        self.after_gap = false;
-        true
     }
 }

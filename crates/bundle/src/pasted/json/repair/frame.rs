@@ -1,6 +1,6 @@
 //! An object or a list that is being read.
 
-use crate::pasted::{Node, Value};
+use crate::pasted::{Node, Value, json};
 
 pub(super) struct Frame {
     pub(super) node: Node,
@@ -61,7 +61,7 @@ impl Frame {
     /// same kind, so the fields there are dropped instead.
     pub(super) fn repeats_key(&mut self) -> bool {
         let repeats =
-            |node: &Node| super::repeats(node.fields().iter().map(|(key, _)| key.as_str()));
+            |node: &Node| json::repeats(node.fields().iter().map(|(key, _)| key.as_str()));
         if !repeats(&self.node) {
             return false;
         }

@@ -47,7 +47,12 @@ impl Found {
     pub(super) fn remark(&mut self, kind: RemarkKind, line: u32, text: impl Into<String>) {
         if self.reading.remarks.len() <= MAX_REMARKS {
             let text = text.into();
-            if kind != RemarkKind::Note || self.notes.insert(text.clone()) {
+            let is_repeated = self
+                .reading
+                .remarks
+                .last()
+                .is_some_and(|last| last.line == line && last.text == text);
+            if !is_repeated && (kind != RemarkKind::Note || self.notes.insert(text.clone())) {
                 self.reading.remarks.push(Remark { kind, line, text });
             }
         }

@@ -178,6 +178,7 @@ fn is_own_report(text: &str) -> bool {
         "\n- **How sure**: ",
         "\ndo first  ",
         " cut or damaged, ",
+        " checks had nothing to judge",
         "[checks.",
         "[[accepted]]",
         "[[allowed_mix]]",

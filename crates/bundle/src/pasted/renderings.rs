@@ -29,7 +29,7 @@ const RENDERINGS: [(&str, &[&str], &str); 7] = [
     ),
     (
         "JetStream state as Go prints it",
-        &[" FirstSeq:", " AckFloor:{", " first_seq:1", " ack_floor:map["],
+        &[" FirstTime:2", " FirstTime:0", " AckFloor:{", " first_seq:1", " ack_floor:map["],
         JETSTREAM,
     ),
     (

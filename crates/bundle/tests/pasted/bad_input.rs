@@ -7,7 +7,9 @@ use proptest::sample::{Index, select};
 
 use crate::support::{http, read, seeded};
 
-const PIECES: [&str; 44] = [
+const PIECES: [&str; 46] = [
+    "{\"\"a",
+    "{\\n\"",
     "{",
     "}",
     "[",

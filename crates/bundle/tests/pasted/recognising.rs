@@ -143,6 +143,15 @@ fn an_error_is_trouble_and_its_empty_list_means_nothing() {
 }
 
 #[test]
+fn an_error_by_itself_is_trouble() {
+    let reading = read(r#"failed: {"code":400,"err_code":10047,"description":"no storage"}"#);
+    assert_eq!(
+        reading.remarks[0].text,
+        "The JetStream API returned an error: no storage (`err_code` 10047)."
+    );
+}
+
+#[test]
 fn names_and_configurations_point_to_the_state() {
     let texts = [
         response("stream_names", r#""total":1,"streams":["A"]"#),

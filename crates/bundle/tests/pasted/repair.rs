@@ -139,6 +139,11 @@ fn a_fragment_gets_the_reply_that_it_belongs_to() {
             "meta_cluster.cluster_size",
         ),
         (r#"{"name": "a", "leader": "b", "cluster_size": 7}"#, "/jsz", "meta_cluster.cluster_size"),
+        (
+            r#"{"name": "A", "cluster": {"leader": "a", "replicas": []}, "size": 7}"#,
+            "stream_detail",
+            "size",
+        ),
         (r#"{"server_name": "a", "slow_consumers": 7}"#, "/varz", "slow_consumers"),
     ];
     for (text, source, path) in cases {
@@ -159,6 +164,17 @@ fn a_stream_behind_an_elision_is_kept() {
         read(format!("{{\n  \"meta_cluster\": {{}},\n  ...\n{stream}\n      ]\n    }}\n  ]\n}}"));
     assert_eq!(sources(&reading), [("/jsz", 1), ("stream_detail", 4)]);
     assert_eq!(reading.documents[1].kind, Kind::Stream);
+}
+
+#[test]
+fn the_end_of_jsz_gives_its_whole_items() {
+    let reading = read(
+        "  \"last_seq\": 4\n}},\n{\"name\": \"A\", \"state\": {\"messages\": 1, \"bytes\": 2}}\n]}],\n\"total\": 1}",
+    );
+    assert_eq!(
+        (sources(&reading), remarks(&reading)),
+        (vec![("stream_detail", 3)], vec![(Partial, 1)])
+    );
 }
 
 #[test]

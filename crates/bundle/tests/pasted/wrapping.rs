@@ -57,7 +57,16 @@ const OF_LINES: [Wrapping; 13] = [
     ("fences", |text| format!("{{code:json}}{text}{{code}}")),
 ];
 
-const OF_FILES: [Wrapping; 9] = [
+const OF_FILES: [Wrapping; 11] = [
+    ("Docker", |text| {
+        each_line(text, |_, line| {
+            format!(
+                r#"{{"log":{},"stream":"stdout"}}"#,
+                serde_json::Value::from(format!("{line}\n"))
+            )
+        })
+    }),
+    ("Markdown", |text| text.replace('_', "\\_")),
     ("CRLF", |text| text.replace('\n', "\r\n")),
     ("CR", |text| text.replace('\n', "\r")),
     ("script", |text| {
@@ -191,13 +200,26 @@ fn json_in_a_string_is_read_on_its_line() {
     let varz = http("VARZ");
     let escaped = serde_json::to_string(&varz).unwrap();
     let twice = serde_json::to_string(&escaped).unwrap();
-    for text in
-        [format!("\nbody={escaped}"), format!("\n{{\"stdout\": {escaped}}}"), format!("\n{twice}")]
-    {
+    for text in [
+        format!("\nbody={escaped}"),
+        format!("\n{{\"stdout\": {escaped}}}"),
+        format!("\n{twice}"),
+        format!("\nb'{}'", varz.replace('\n', "\\n")),
+        format!("\na1,\"{}\",x", varz.replace('"', "\"\"")),
+    ] {
         let reading = read(text);
         assert_eq!(sources(&reading), [("/varz", 2)]);
         assert_eq!(only(&reading).to_json(), only(&read(&varz)).to_json());
     }
+}
+
+#[test]
+fn a_saved_mail_is_decoded() {
+    let reading = read(
+        "To: x\nContent-Transfer-Encoding: quoted-printable\n\n{\"status\":\"unavail=\nable\",\"error\":\"Z=C3=BCrich =3D a\"}\n{\"status\":\"ok\"}",
+    );
+    assert_eq!(sources(&reading), [("/healthz", 4), ("/healthz", 6)]);
+    assert_eq!(reading.documents[0].tree().unwrap().text("error"), Some("Zürich = a"));
 }
 
 #[test]

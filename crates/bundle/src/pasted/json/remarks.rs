@@ -49,6 +49,11 @@ pub(super) fn cut_list(line: u32, found: &mut Found) {
     found.remark(RemarkKind::Partial, line, text);
 }
 
+pub(super) fn cut_start(line: u32, found: &mut Found) {
+    let text = "The beginning of this JSON is missing; only the items that are whole are read.";
+    found.remark(RemarkKind::Partial, line, text);
+}
+
 pub(super) fn unusable(line: u32, found: &mut Found) {
     let text = "This looks like a part of a NATS reply, but too little of it is there to read it. \
                 Save the whole reply, for example with `curl -o varz.json http://HOST:8222/varz` \

@@ -121,6 +121,9 @@ impl<'a, 'f> Scan<'a, 'f> {
         if is_escaped {
             return self.escaped(start);
         }
+        if inner.strip_prefix("\"\"").is_some_and(|key| key.starts_with(char::is_alphabetic)) {
+            return self.doubled(start);
+        }
         if self.budget > 0 {
             let mut cursor = Cursor::new(rest);
             let line = self.line(start);
@@ -156,14 +159,38 @@ impl<'a, 'f> Scan<'a, 'f> {
         is_command.then(|| rest[..rest.floor_char_boundary(4 * LOOK_BACK)].find(end))?
     }
 
-    /// Reads JSON whose quotes are escaped, up to the end of the string that it is in.
+    /// Reads JSON whose quotes are escaped, up to the end of the string that it is in. Python's `b'…'` escapes only
+    /// the line breaks.
     fn escaped(&mut self, start: usize) -> usize {
-        let rest = &self.text[start..];
+        let (rest, line) = (&self.text[start..], self.line(start));
         let length = string_length(rest).map_or_else(|line| line, |length| length - 1);
+        if !rest[..length].contains('"') {
+            let length = rest.find('\n').unwrap_or(rest.len());
+            let text = rest[..length].replace("\\n", " ").replace("\\r", " ").replace("\\t", " ");
+            unescape(&text, line, self.escapes, self.found);
+            return length;
+        }
         let quoted = format!("\"{}\"", rest[..length].trim_end_matches('\\'));
         if let Some(text) = Cursor::new(&quoted).text() {
-            let line = self.line(start);
             unescape(&text, line, self.escapes, self.found);
+        }
+        length
+    }
+
+    /// Reads JSON whose quotes are doubled, up to the end of the CSV field that it is in.
+    fn doubled(&mut self, start: usize) -> usize {
+        let (rest, line) = (&self.text[start..], self.line(start));
+        let mut quotes = memchr::memchr_iter(b'"', rest.as_bytes());
+        let mut length = rest.len();
+        while let Some(quote) = quotes.next() {
+            if quotes.next() != Some(quote + 1) {
+                length = quote;
+                break;
+            }
+        }
+        if self.escapes < MAX_ESCAPES {
+            let text = rest[..length].replace("\"\"", "\"");
+            Scan::new(&text, line, self.escapes + 1, self.found).run();
         }
         length
     }
@@ -252,6 +279,9 @@ impl<'a, 'f> Scan<'a, 'f> {
             self.orphans(&self.text[start..][range], line);
         }
         self.sequence.object(outcome, line, repaired.cut_at.is_some());
+        if is_headless {
+            self.sequence.headless(outcome, line);
+        }
     }
 
     /// Reads the streams, consumers and accounts that an elision separated from their place in a document.

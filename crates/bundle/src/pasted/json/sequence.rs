@@ -13,6 +13,8 @@ pub(super) struct Sequence {
     read: Option<u32>,
     /// The line of the first one that looked like a part of a reply and gave nothing.
     unusable: Option<u32>,
+    /// The line of the first one without an opening brace, and whether such a one gave a document with its remark.
+    headless: Option<(u32, bool)>,
 }
 
 impl Sequence {
@@ -24,6 +26,11 @@ impl Sequence {
             Outcome::Unusable => self.unusable = self.unusable.or(Some(line)),
             Outcome::Foreign | Outcome::Named => {}
         }
+    }
+
+    /// The last object had no opening brace.
+    pub(super) fn headless(&mut self, outcome: Outcome, line: u32) {
+        self.headless.get_or_insert((line, false)).1 |= outcome == Outcome::Read;
     }
 
     /// Takes the text between an object and the next one.
@@ -39,12 +46,13 @@ impl Sequence {
 
     /// Takes the text after the last object.
     pub(super) fn end(&mut self, text: &str, found: &mut Found) {
-        let Self { in_list, read, unusable } = std::mem::take(self);
+        let Self { in_list, read, unusable, headless } = std::mem::take(self);
         let is_closed = text.trim_start_matches([',', ' ', '\t', '\n']).starts_with(']');
         match (read, unusable) {
             (Some(line), _) if in_list && !is_closed => remarks::cut_list(line, found),
             // A document whose beginning is missing starts with pieces that mean nothing by themselves.
             (_, Some(line)) if read.is_none() || in_list => remarks::unusable(line, found),
+            (Some(_), _) if let Some((line, false)) = headless => remarks::cut_start(line, found),
             _ => {}
         }
     }

@@ -181,22 +181,33 @@ pub(super) fn read(
         let mut reply = Node::object(tree.line, true);
         reply.set(place, tree);
         tree = reply;
-    } else if let Value::Object { open, .. } = &mut tree.value {
-        *open = true;
     }
     // The scanner has more to say about JSON that is damaged.
-    Some(part(tree, endpoint, !view.is_open(), found))
+    Some(part(tree, reply_of(endpoint), !view.is_open(), found))
 }
 
-fn part(tree: Node, endpoint: Endpoint, with_remark: bool, found: &mut Found) -> Outcome {
+fn reply_of(endpoint: Endpoint) -> (Kind, &'static str) {
     let source = reply::source(&endpoint, false);
+    (Kind::Reply(endpoint), source)
+}
+
+/// Adds a document of which only some fields are shown.
+pub(super) fn part(
+    mut tree: Node,
+    (kind, source): (Kind, &'static str),
+    with_remark: bool,
+    found: &mut Found,
+) -> Outcome {
+    if let Value::Object { open, .. } = &mut tree.value {
+        *open = true;
+    }
     if with_remark {
         let text = format!(
             "This is only a part of `{source}`; the fields that are not shown are unknown."
         );
         found.remark(RemarkKind::Partial, tree.line, text);
     }
-    found.document(Document::of_tree(Kind::Reply(endpoint), source, tree));
+    found.document(Document::of_tree(kind, source, tree));
     Outcome::Read
 }
 
@@ -225,5 +236,5 @@ fn item(mut node: Node, endpoint: Endpoint, list: &str, found: &mut Found) -> Ou
         }
     }
     reply.set(list, Node::list(node.line, vec![node], true));
-    part(reply, endpoint, true, found)
+    part(reply, reply_of(endpoint), true, found)
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Context, Outcome, account, add, error, note, shortened};
+use super::{Context, Outcome, account, add, error, fragment, note, shortened};
 use crate::pasted::json::{Fields, View};
 use crate::pasted::{Found, Kind, RemarkKind};
 
@@ -39,10 +39,13 @@ pub(super) fn read(
     let response = kind.as_deref().and_then(|kind| kind.strip_prefix(API));
     let subject =
         SUBJECTS.iter().find(|(known, _)| Some(*known) == response).map(|(_, subject)| *subject);
-    if response.is_some() || fields.inner("error").has(&["err_code"]) {
+    let is_error = fields.has(&["err_code", "description"]);
+    if response.is_some() || is_error || fields.inner("error").has(&["err_code"]) {
         let who = subject
             .map_or_else(|| "The JetStream API".to_owned(), |subject| format!("`{subject}`"));
-        if let Some(outcome) = error(fields, &who, found) {
+        if let Some(outcome) =
+            error(if is_error { Some(view) } else { fields.get("error") }, &who, found)
+        {
             return Some(outcome);
         }
     }
@@ -62,7 +65,17 @@ pub(super) fn read(
         }
     }
     if let Some((kind, source)) = asset(fields) {
-        return Some(add(kind, subject.unwrap_or(source), view, found));
+        let source = subject.unwrap_or(source);
+        // A selection of fields, such as `jq` makes, lacks what every server sends.
+        let always = match kind {
+            Kind::Stream => "state",
+            Kind::Consumer => "num_pending",
+            _ => "name",
+        };
+        if !view.is_open() && !fields.has(&[always]) {
+            return Some(fragment::part(view.tree()?, (kind, source), true, found));
+        }
+        return Some(add(kind, source, view, found));
     }
     if kind.is_some_and(|kind| {
         ["io.nats.jetstream.", "io.nats.server."].iter().any(|prefix| kind.starts_with(prefix))

@@ -145,8 +145,8 @@ fn note(view: View<'_>, text: &str, found: &mut Found) -> Outcome {
 }
 
 /// Reports the `error` of an API response or of an envelope, if there is one.
-fn error(fields: &Fields<'_>, who: &str, found: &mut Found) -> Option<Outcome> {
-    let view = fields.get("error").filter(|error| error.is_object())?;
+fn error(view: Option<View<'_>>, who: &str, found: &mut Found) -> Option<Outcome> {
+    let view = view.filter(|error| error.is_object())?;
     let error = view.fields();
     let description = error
         .text("description")

@@ -45,7 +45,10 @@ pub(super) fn envelope(view: View<'_>, fields: &Fields<'_>, found: &mut Found) -
     let identity = server.fields();
     let is_nats = identity.has_any(&["ver", "seq"]) || identity.has(&["name", "id"]);
     let name = identity.text("name").map(|name| format!("Server `{}`", shortened(&name)));
-    if is_nats && let Some(outcome) = error(fields, name.as_deref().unwrap_or("A server"), found) {
+    if is_nats
+        && let Some(outcome) =
+            error(fields.get("error"), name.as_deref().unwrap_or("A server"), found)
+    {
         return Some(outcome);
     }
     let data = fields.inner("data");

@@ -49,3 +49,21 @@ fn restore(mut text: &str, page: &BTreeMap<char, u8>) -> String {
     }
     restored + text
 }
+
+#[cfg(test)]
+mod tests {
+    use super::repair;
+
+    #[test]
+    fn tables_are_restored_from_each_code_page() {
+        let table = "╭──┬──╮ │ 5µs │";
+        for garbled in [
+            "Γò¡ΓöÇΓöÇΓö¼ΓöÇΓöÇΓò« Γöé 5┬╡s Γöé",
+            "Ôò¡ÔöÇÔöÇÔö¼ÔöÇÔöÇÔò« Ôöé 5┬Ás Ôöé",
+            "â•\u{ad}â”€â”€â”¬â”€â”€â•® â”‚ 5Âµs â”‚",
+        ] {
+            assert_eq!(repair(garbled).as_deref(), Some(table));
+        }
+        assert_eq!(repair(table), None);
+    }
+}

@@ -11,14 +11,17 @@ mod markup;
 mod meter;
 mod prefix;
 mod terminal;
+mod transport;
 
 use std::borrow::Cow;
 
 /// The steps, from the outermost wrapping to the innermost.
-const STEPS: [fn(&str) -> Option<String>; 11] = [
+const STEPS: [fn(&str) -> Option<String>; 14] = [
+    transport::docker_records,
     console::repair,
     terminal::remove_sequences,
     terminal::unify_line_ends,
+    transport::quoted_printable,
     html::to_text,
     markup::plain_characters,
     terminal::remove_visible_colours,
@@ -26,6 +29,7 @@ const STEPS: [fn(&str) -> Option<String>; 11] = [
     prefix::remove_repeated,
     meter::remove,
     markup::remove_fences,
+    transport::markdown_escapes,
     folded::unfold,
 ];
 

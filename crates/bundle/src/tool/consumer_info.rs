@@ -1,7 +1,7 @@
 //! `nats consumer info` and `nats consumer state`, and the same block after `nats consumer add` and `edit`.
 
 use super::field::{Field, at, forms, known, put, with, words};
-use super::layout::{Block, Layout, Section};
+use super::layout::{Block, Entry, Layout, Section};
 use super::output::Output;
 use super::value::{
     ack_policy, ago, count, count_limit, duration, flag, keyword, size, text, word,
@@ -159,23 +159,25 @@ fn bits_per_second(text: &str) -> Option<Value> {
     }))
 }
 
+/// Without the titles, `Name` may be that of the consumer or of the cluster. The label after it tells which.
+fn settle_name(block: &Block, node: &mut Node) {
+    let mut rest = block.section("Configuration").skip_while(|entry| entry.name != "Name");
+    let (Some(entry), None) = (rest.next(), rest.next()) else { return };
+    let Some(name) = node.get_mut("config").and_then(|config| config.take("name")) else { return };
+    let next = block.entries.iter().find(|next| next.line > entry.line);
+    let is_adjacent = |next: &&Entry| next.line - 1 == entry.line || block.gaps.is_empty();
+    if next.filter(is_adjacent).is_some_and(|next| matches!(next.name, "Raft Group" | "Leader")) {
+        node.set("cluster.name", name);
+    }
+}
+
 fn read(block: &Block, out: &mut Output) {
-    let mut node: Node = block.document(out);
+    let mut node = block.document(out);
     let line = block.line;
-    // In a fragment, `Name` may be that of the cluster.
-    let has_config = block.has("Pull Mode") || block.has("Ack Policy");
-    let configured =
-        node.text("config.name").or(node.text("config.durable_name")).filter(|_| has_config);
+    settle_name(block, &mut node);
+    let configured = node.text("config.name").or(node.text("config.durable_name"));
     let name =
         block.name(1).or(configured).map_or_else(|| cluster::placeholder(&node), str::to_owned);
-    if !has_config && let Some(config) = node.get_mut("config") {
-        let cluster = config
-            .take("name")
-            .filter(|_| block.has("Leader") && !block.has("Cluster Information"));
-        if let Some(name) = cluster {
-            node.set("cluster.name", name);
-        }
-    }
     put(&mut node, "name", line, name.as_str());
     if let Some(stream) = block.name(0) {
         put(&mut node, "stream_name", line, stream);

@@ -82,6 +82,11 @@ const PHRASES: &[(&str, &str, &str)] = &[
         "Nothing subscribes to the subject: the service is down, or JetStream is not available to the account",
         ACCOUNT,
     ),
+    (
+        "cannot pick a",
+        "The name was left out or does not exist, or JetStream could not list the names",
+        "`nats stream report`",
+    ),
     ("deadline exceeded", NO_ANSWER, REPORT),
     ("no response from jetstream", NO_ANSWER, REPORT),
     ("nats: timeout", NO_ANSWER, REPORT),

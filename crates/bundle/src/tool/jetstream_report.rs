@@ -112,8 +112,8 @@ impl Servers {
             table.rows_with(MEMBER_NAME).map(|(_, name)| name.to_owned()).zip(0..).collect();
         let (mut leader, mut replicas, mut places) = (None, Vec::new(), Vec::new());
         for (row, name) in table.rows_with(MEMBER_NAME) {
-            let is_leader =
-                table.cell(row, "Leader").is_some_and(|mark| matches!(mark, "yes" | "true"));
+            let Some(mark) = table.cell(row, "Leader") else { continue };
+            let is_leader = matches!(mark, "yes" | "true");
             let mut place = self.find(name, &names);
             if is_leader && place.is_none() {
                 let mut reply = Node::object(row.line, true);

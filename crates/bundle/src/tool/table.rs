@@ -119,7 +119,12 @@ impl<'a> Table<'a> {
                 after_gap = true;
                 table.damage.get_or_insert(line.number);
             } else if let Some((cells, is_closed)) = cells(line) {
-                if has_begun && table.ends_before(&cells, lines) {
+                // The borders between two tables may be among the lines that are missing.
+                let is_foreign = match cells.len() {
+                    1 => after_gap || (after_rule && !table.header.is_empty()),
+                    count => after_gap && !table.header.is_empty() && count != table.header.len(),
+                };
+                if has_begun && ((is_closed && is_foreign) || table.ends_before(&cells, lines)) {
                     break;
                 }
                 table.is_drawn |= !line.text.starts_with('|');
@@ -166,7 +171,8 @@ impl<'a> Table<'a> {
         if self.header.is_empty() && cells.len() > 1 {
             self.header = cells;
         } else if self.header.is_empty() {
-            // A title that is wider than the table takes several lines. One that is cut off is no title.
+            // After the title, single cells are a list of names.
+
             match cells.first() {
                 Some(cell) if self.title.is_empty() => self.title = cell.to_string(),
                 _ if cells.is_empty() => {}

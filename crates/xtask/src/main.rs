@@ -11,6 +11,7 @@ mod picture;
 mod record;
 mod record_outcomes;
 mod record_replies;
+mod record_tool;
 mod release;
 mod sources;
 mod table_page;
@@ -43,6 +44,7 @@ enum Task {
     Test(test::Test),
     Record(record::Record),
     RecordReplies(record_replies::RecordReplies),
+    RecordTool(record_tool::RecordTool),
     RecordOutcomes(record_outcomes::RecordOutcomes),
     NewCheck(new_check::NewCheck),
     Docs(docs::Docs),
@@ -60,6 +62,7 @@ fn main() -> ExitCode {
         Task::Test(task) => task.run(),
         Task::Record(task) => task.run(),
         Task::RecordReplies(task) => task.run(),
+        Task::RecordTool(task) => task.run(),
         Task::RecordOutcomes(task) => task.run(),
         Task::NewCheck(task) => task.run(),
         Task::Docs(task) => task.run(),

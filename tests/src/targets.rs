@@ -147,6 +147,21 @@ fn decode_everywhere(reply: &Reply<'_>) {
     }
 }
 
+/// Any text. The readers of pasted JSON and of the `nats` tool's output give the same result twice, and every
+/// document that they find is valid JSON on a line that exists.
+///
+/// # Panics
+/// If a reader has a defect.
+pub fn pasted(bytes: &[u8]) {
+    let [once, again] = [(); 2].map(|()| nats_hindsight_bundle::pasted::read(bytes, &limits()));
+    assert_eq!((&once.documents, &once.remarks), (&again.documents, &again.remarks));
+    for document in &once.documents {
+        assert!((1..=bytes.len()).contains(&(document.line as usize)), "{document:?}");
+        let json = document.tree().map_or_else(|| "null".to_owned(), |tree| tree.to_json());
+        assert!(serde_json::from_str::<serde_json::Value>(&json).is_ok(), "{json}");
+    }
+}
+
 /// A whole file. Bytes that are text are lines: they are first packed into frames with valid
 /// checksums, so that the code after the checksums is tested, too.
 ///

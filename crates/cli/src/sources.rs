@@ -74,8 +74,8 @@ fn open_within(paths: &[OsString], limits: &Limits) -> Result<Intake, CliError> 
 /// The message if there is no epoch. `found` is the number of inputs and problems.
 pub(crate) fn no_epoch(found: usize) -> &'static str {
     if found == 0 {
-        "found no recording; give snapshots (*.ndjson.zst), archives of `nats audit gather`, or a \
-         folder that contains them"
+        "found no recording; give snapshots (*.ndjson.zst), archives of `nats audit gather`, saved \
+         replies, output of the `nats` tool, or a folder that contains them"
     } else {
         "no epoch could be read; standard output lists the problems"
     }

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
+use crate::bundles::sorted_entries;
 use crate::frames::{files, pieces};
 use crate::recording::fixtures;
 use crate::recording::scenarios;
@@ -13,14 +14,24 @@ use crate::recording::scenarios;
 const LARGEST: usize = 24 << 10;
 
 /// The seeds of every target, by its name.
-pub fn all() -> [(&'static str, Vec<Vec<u8>>); 5] {
+pub fn all() -> [(&'static str, Vec<Vec<u8>>); 6] {
     [
         ("frame", frames()),
         ("record", records()),
         ("wire", replies()),
         ("json", replies()),
-        ("file", recordings()),
+        ("pasted", tickets()),
+        ("file", [recordings(), tickets()].concat()),
     ]
+}
+
+/// Text and JSON of the `nats` tool, each by itself and behind the output before it.
+pub fn tickets() -> Vec<Vec<u8>> {
+    let moments = sorted_entries(&fixtures().join("tool/0.5.0"));
+    let files = moments.iter().flat_map(|moment| sorted_entries(moment));
+    let texts: Vec<Vec<u8>> = files.filter_map(|file| std::fs::read(file).ok()).collect();
+    let pairs = texts.windows(2).map(<[_]>::concat);
+    pairs.chain(texts.iter().cloned()).filter(|text| text.len() <= LARGEST).collect()
 }
 
 /// Files: one epoch of every scenario as it is stored, and unpacked.

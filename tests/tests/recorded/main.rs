@@ -44,5 +44,6 @@ mod skew_001;
 mod skew_002;
 mod skew_003;
 mod streams;
+mod tickets;
 mod timelines;
 mod versions;

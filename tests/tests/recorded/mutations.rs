@@ -114,6 +114,12 @@ fn mutated_replies_break_no_rule() {
 }
 
 #[test]
+fn mutated_tickets_break_no_rule() {
+    run(&seeds::tickets(), 2_000, targets::pasted);
+    run(&seeds::tickets(), 300, targets::file);
+}
+
+#[test]
 fn the_cursor_reads_mutated_replies_as_serde_json_does() {
     run(&seeds::replies(), 2_000, targets::json);
 }

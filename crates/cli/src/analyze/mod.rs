@@ -48,7 +48,8 @@ Exit codes:
   1  something at or above --fail-on
   2  invalid options, a time range without an epoch, or a result could not be written
   3  no epoch can be read, or no check had enough data
-  4  --require-coverage, and an epoch is incomplete or a check cannot judge the last one";
+  4  --require-coverage, and an epoch is incomplete, a check cannot judge the last one,
+     or a file with evidence was not read";
 
 #[derive(Debug, Args)]
 #[command(after_help = EXAMPLES)]

@@ -1,6 +1,6 @@
 //! Turns a report into an exit code.
 
-use nats_hindsight_analyzer::report::{Finding, Report, Severity, SystemReport};
+use nats_hindsight_analyzer::report::{FileState, Finding, Input, Report, Severity, SystemReport};
 
 use crate::sources;
 
@@ -32,7 +32,9 @@ impl Outcome {
         if severity.is_some_and(|severity| has_findings(report, severity, open_only)) {
             return Self::Findings;
         }
-        let missing = |named| report.systems.iter().find_map(|system| incomplete(system, named));
+        let missing = |named| {
+            report.systems.iter().find_map(|system| incomplete(system, named)).or_else(|| unread(report))
+        };
         coverage.and_then(missing).map_or(Self::Passed, Self::Incomplete)
     }
 
@@ -82,6 +84,13 @@ pub(super) fn fails(finding: &Finding, severity: Severity, open_only: bool) -> b
     } else {
         finding.worst_severity >= severity
     }
+}
+
+/// A file with evidence that was not read whole.
+fn unread(report: &Report) -> Option<String> {
+    let mut files = report.inputs.iter().flat_map(Input::files);
+    let file = files.find(|file| matches!(file.outcome.state, FileState::NotRead | FileState::PartlyRead))?;
+    Some(format!("--require-coverage: {} was not read whole: {}", file.path, file.outcome))
 }
 
 /// What was asked for and is missing. For a check that the user named, all that it lacks counts.

@@ -10,6 +10,7 @@ use super::field::{Field, Occurs};
 use super::layout::{Block, Entry, Layout};
 use super::lines::{Line, Lines, captures, is_elision, plain};
 use super::prompt::{Command, Recent};
+use super::telling::{Lookout, is_proof};
 use super::{LAYOUTS, MAX_ROWS, errors, other, table};
 
 /// Most lines in a row that a layout does not know, such as the labels of a later release.
@@ -42,6 +43,7 @@ pub(super) fn take<'a>(
     from: Lines<'a>,
     lines: &mut Lines<'a>,
     recent: &Recent<'_>,
+    lookout: &mut Lookout<'a>,
 ) -> Option<Block> {
     let word = first_word(first.text.trim_start_matches(['#', '*', '-', ' ']));
     if word.is_empty() || !FIRST_WORDS.contains(word) {
@@ -63,6 +65,9 @@ pub(super) fn take<'a>(
         }
         *lines = end;
         return Some(scan.block);
+    }
+    if !lookout.sees_label(from, first.number) {
+        return None;
     }
     let fragments = LAYOUTS.iter().rev().filter_map(|layout| {
         let mut scan = Scan::new(layout, first.number);
@@ -242,8 +247,7 @@ impl Scan {
                 }
                 return;
             }
-            self.is_told |=
-                field.is_telling && (entry.name != "Replica" || entry.value.contains(" seen"));
+            self.is_told |= field.is_telling && is_proof(entry.name, value);
             if !self.seen.contains(&entry.name) {
                 self.seen.push(entry.name);
             }

@@ -24,6 +24,7 @@ mod service;
 mod stream_info;
 mod stream_report;
 mod table;
+mod telling;
 mod value;
 
 use layout::Layout;
@@ -76,6 +77,7 @@ pub(crate) fn read(text: &str, reading: &mut Reading) {
     let mut out = Output::default();
     let mut lines = Lines::new(text);
     let mut recent = Recent::default();
+    let mut lookout = telling::Lookout::default();
     loop {
         let from = lines;
         let Some(line) = lines.next() else { break };
@@ -84,7 +86,7 @@ pub(crate) fn read(text: &str, reading: &mut Reading) {
                 Some(report) => report.run(&table, &mut lines, &recent, &mut out),
                 None => other::table(&table, &recent, &mut out),
             }
-        } else if let Some(block) = block::take(line, from, &mut lines, &recent) {
+        } else if let Some(block) = block::take(line, from, &mut lines, &recent, &mut lookout) {
             (block.layout.read)(&block, &mut out);
         } else if !(errors::read(line, &mut out)
             || jetstream_report::lone_warning(line, &mut out)

@@ -1,0 +1,10 @@
+//! Reads the text of the `nats` tool: recorded, in older layouts, altered by pasting, and hostile.
+
+#![expect(clippy::unwrap_used, reason = "a test that cannot go on fails")]
+
+mod composed;
+mod pasting;
+mod properties;
+mod recorded;
+mod remarks;
+mod support;

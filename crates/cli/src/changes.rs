@@ -18,7 +18,7 @@ use nats_hindsight_settings::{Loader, value};
 
 use crate::error::{CliError, print_message};
 use crate::finding_id;
-use crate::output::{Format, event_line, print_plain};
+use crate::output::{Format, epoch_time, event_line, print_plain};
 use crate::progress::Progress;
 use crate::range::{self, Bounds};
 use crate::sources::{self, SourceArgs};
@@ -207,7 +207,7 @@ fn differences(before: &[Moment<'_>], after: &[Moment<'_>]) -> Vec<Diff> {
 fn page(diff: &Diff, item: &str, prose: &dyn Fn(&Sentence) -> String) -> String {
     let mut text = String::new();
     let system = prose(&Sentence::default().name(&diff.system));
-    let time = |time: Timestamp| time.strftime("%Y-%m-%d %H:%M:%S").to_string();
+    let time = |time: Timestamp| epoch_time(time, "");
     let _ = writeln!(text, "{system}: from {} to {}", time(diff.before), time(diff.after));
     if !diff.complete_before {
         let _ = writeln!(text, "The earlier epoch is incomplete: what is new may be missing here.");

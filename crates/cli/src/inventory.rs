@@ -12,7 +12,7 @@ use nats_hindsight_export::{Options, list, read};
 use nats_hindsight_model::intake::{EpochIndex, Intake};
 
 use crate::error::{CliError, print_message};
-use crate::output::print_plain;
+use crate::output::{epoch_time, print_plain};
 use crate::sources::{self, SourceArgs};
 
 const EXAMPLES: &str = "\
@@ -112,7 +112,7 @@ fn page(shown: &Shown, last: &EpochIndex) -> String {
     let mut page = format!(
         "# What {} showed at {}. Correct it, and give it to --config.\n",
         quoted(&last.head.system),
-        last.start().strftime("%Y-%m-%d %H:%M:%S UTC"),
+        epoch_time(last.start(), " UTC"),
     );
     for (name, (servers, versions)) in &shown.clusters {
         let mut servers = servers.clone();

@@ -3,6 +3,8 @@
 use std::io;
 
 use clap::ValueEnum;
+use jiff::Timestamp;
+use nats_hindsight_model::intake::UNKNOWN_TIME;
 
 use crate::error::CliError;
 
@@ -35,9 +37,20 @@ const SHORT: usize = 4;
 
 /// A line about something that happened at a time in RFC 3339.
 pub(crate) fn event_line(time: &str, mark: &str, id: &str, says: &str) -> String {
-    let time = time.get(..19).unwrap_or(time).replace('T', " ");
+    let time = match time.parse::<Timestamp>() {
+        Ok(time) if time == UNKNOWN_TIME => format!("{:19}", "time unknown"),
+        _ => time.get(..19).unwrap_or(time).replace('T', " "),
+    };
     let id = id.get(..SHORT).unwrap_or_default();
     format!("{time}  {mark:<8}  {id:<SHORT$}  {says}\n")
+}
+
+/// The start of an epoch to the second, followed by `zone` if it is known.
+pub(crate) fn epoch_time(time: Timestamp, zone: &str) -> String {
+    if time == UNKNOWN_TIME {
+        return "an unknown time".to_owned();
+    }
+    format!("{}{zone}", time.strftime("%Y-%m-%d %H:%M:%S"))
 }
 
 impl Color {

@@ -9,6 +9,7 @@ use super::not_seen;
 use super::row::{Row, rows};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{CheckTotals, Report};
+use nats_hindsight_analyzer::words::known;
 
 /// One metric of findings: its name, its description, and its value for a finding.
 type Metric = (&'static str, &'static str, fn(&Row<'_>) -> Option<f64>);
@@ -101,5 +102,5 @@ fn labels(labels: &[(&str, &str)]) -> String {
 }
 
 fn seconds(time: &str) -> Option<f64> {
-    time.parse::<Timestamp>().ok().map(|time| time.as_millisecond() as f64 / 1000.0)
+    known(time)?.parse::<Timestamp>().ok().map(|time| time.as_millisecond() as f64 / 1000.0)
 }

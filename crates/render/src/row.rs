@@ -7,6 +7,7 @@ use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{
     Event, EventRow, Finding, Line, Moment, Report, Subject, SystemReport,
 };
+use nats_hindsight_analyzer::words::{is_unknown, known};
 
 /// The names of the fields of a row, in order.
 pub(super) const FIELDS: [&str; 16] = [
@@ -56,6 +57,7 @@ pub(super) fn rows_of(system: &SystemReport) -> impl Iterator<Item = Row<'_>> {
 /// When findings began and ended, in words that are the same in every format.
 fn times(good: Option<&str>, first: &str, (state, time): (&str, &str)) -> String {
     match good {
+        _ if is_unknown(first) => format!("{state} an unknown time"),
         Some(good) => format!("began between {good} and {first}, {state} {time}"),
         None => format!("began at or before {first}, {state} {time}"),
     }
@@ -121,21 +123,32 @@ impl Row<'_> {
 
     /// The last time at which it was good, if the recording shows one.
     pub(super) fn good_until(&self) -> Option<&str> {
-        self.finding.opened.last_good.as_ref().map(|moment| moment.time.as_str())
+        self.finding.opened.last_good.as_ref().and_then(|moment| known(&moment.time))
+    }
+
+    /// When it was first seen, if the input has a time.
+    pub(super) fn first_seen(&self) -> Option<&str> {
+        known(&self.finding.opened.moment.time)
+    }
+
+    /// When it was last seen, if the input has a time.
+    pub(super) fn last_seen(&self) -> Option<&str> {
+        known(&self.finding.last_seen.time)
     }
 
     /// When it was over.
     pub(super) fn ended(&self) -> Option<&str> {
-        self.finding.closed.as_ref().map(|closed| closed.moment.time.as_str())
+        self.finding.closed.as_ref().and_then(|closed| known(&closed.moment.time))
     }
 
     /// When it began and ended.
     pub(super) fn times(&self) -> String {
         let opened = &self.finding.opened.moment.time;
+        let ended = self.finding.closed.as_ref().map(|closed| closed.moment.time.as_str());
         times(
             self.good_until(),
             opened,
-            ending(self.ended(), self.finding.is_current(), &self.finding.last_seen.time),
+            ending(ended, self.finding.is_current(), &self.finding.last_seen.time),
         )
     }
 
@@ -155,8 +168,8 @@ impl Row<'_> {
             &finding.says.to_string(),
             if finding.closed.is_none() { "true" } else { "false" },
             self.good_until().unwrap_or_default(),
-            &finding.opened.moment.time,
-            &finding.last_seen.time,
+            self.first_seen().unwrap_or_default(),
+            self.last_seen().unwrap_or_default(),
             self.ended().unwrap_or_default(),
             finding.sure.level,
             &steps.join("; "),

@@ -138,8 +138,8 @@ fn result(row: &Row<'_>, rule: Option<usize>, line_hash: &str) -> Value {
             "severity": finding.severity.as_str(),
             "open": finding.closed.is_none(),
             "goodUntil": row.good_until(),
-            "firstSeen": finding.opened.moment.time,
-            "lastSeen": finding.last_seen.time,
+            "firstSeen": row.first_seen(),
+            "lastSeen": row.last_seen(),
             "ended": row.ended(),
         },
     })

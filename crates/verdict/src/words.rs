@@ -86,6 +86,11 @@ pub fn is_unknown(time: &str) -> bool {
     time == "1970-01-01T00:00:00.000Z"
 }
 
+/// A time of a report, unless it is the placeholder.
+pub fn known(time: &str) -> Option<&str> {
+    (!is_unknown(time)).then_some(time)
+}
+
 /// Date and time, without the zone, because all times are UTC.
 pub fn clock(time: &str) -> String {
     if is_unknown(time) {

@@ -12,6 +12,7 @@ use super::lines::{Line, Lines, captures, is_elision, plain};
 use super::prompt::{Command, Recent};
 use super::telling::{Lookout, is_proof};
 use super::{LAYOUTS, MAX_ROWS, errors, other, table};
+use crate::pasted::Node;
 
 /// Most lines in a row that a layout does not know, such as the labels of a later release.
 const MAX_UNKNOWN: usize = 16;
@@ -153,7 +154,16 @@ struct Scan {
 impl Scan {
     fn new(layout: &'static Layout, line: u32) -> Self {
         let (names, entries, gaps) = (Vec::new(), Vec::new(), Vec::new());
-        let block = Block { layout, line, heading: None, names, entries, gaps, beyond: None };
+        let block = Block {
+            layout,
+            line,
+            heading: None,
+            names,
+            entries,
+            metadata: Vec::new(),
+            gaps,
+            beyond: None,
+        };
         Self {
             block,
             section: 0,
@@ -255,6 +265,15 @@ impl Scan {
         self.block.entries.push(entry);
     }
 
+    fn add_free_text(&mut self, line: Line<'_>) {
+        self.free_lines += 1;
+        let is_metadata = self.block.entries.last().is_some_and(|title| title.name == "Metadata");
+        if let Some((name, value)) = line.text.split_once(':').filter(|_| is_metadata) {
+            let value = Node::new(line.number, value.trim());
+            self.block.metadata.push((name.trim().to_owned(), value));
+        }
+    }
+
     /// The entry that a line without a label continues.
     fn continued(&self, text: &str) -> Option<&Entry> {
         let last = self.block.entries.last()?;
@@ -304,7 +323,7 @@ impl Scan {
                 }
                 _ if ends_block(line) => break,
                 _ if self.is_in_free_text() && count < MAX_ROWS && text.contains(':') => {
-                    self.free_lines += 1;
+                    self.add_free_text(line);
                     end = lines;
                 }
                 Place::UnknownLabel => unknown += 1,

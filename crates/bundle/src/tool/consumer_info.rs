@@ -185,8 +185,7 @@ fn read(block: &Block, out: &mut Output) {
     put(&mut node, "ts", line, Value::Ago(0));
     cluster::finish(block, &mut node, false);
     if !node.is_open() {
-        // The tool hides the metadata that servers add.
-        put(&mut node, "config.metadata", line, Value::Unknown);
+        node.set("config.metadata", block.metadata());
     }
     out.document(Kind::Consumer, LAYOUT.command, node);
 }

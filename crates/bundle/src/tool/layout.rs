@@ -1,8 +1,10 @@
 //! The layout of a block of `label: value` lines, and a block that was found.
 
+use std::collections::BTreeMap;
+
 use super::field::{Absent, Field};
 use super::output::{Output, quoted};
-use crate::pasted::{Node, RemarkKind};
+use crate::pasted::{Node, RemarkKind, Value};
 
 /// What one command prints, in any release.
 pub(super) struct Layout {
@@ -47,6 +49,8 @@ pub(super) struct Block {
     /// The names in its heading, or else in the command above it.
     pub(super) names: Vec<String>,
     pub(super) entries: Vec<Entry>,
+    /// The names and values in the section of metadata.
+    pub(super) metadata: Vec<(String, Node)>,
     /// The sections in which lines are missing.
     pub(super) gaps: Vec<usize>,
     /// The first line beyond the limits.
@@ -82,6 +86,16 @@ impl Block {
             !self.gaps.contains(&index)
                 && self.entries.last().is_some_and(|last| last.section > index)
         })
+    }
+
+    /// The metadata of a complete block. The tool hides the names that servers add, which no check reads.
+    pub(super) fn metadata(&self) -> Node {
+        let by_name: BTreeMap<&String, &Node> =
+            self.metadata.iter().map(|(name, value)| (name, value)).collect();
+        let fields =
+            by_name.into_iter().map(|(name, value)| (name.clone(), value.clone())).collect();
+        let line = self.entry("Metadata").map_or(self.line, |title| title.line);
+        Node::new(line, Value::Object { fields, open: false })
     }
 
     /// Whether it is the output of `nats stream state` or `nats consumer state`, which has no configuration.

@@ -260,8 +260,7 @@ fn read(block: &Block, out: &mut Output) {
     origins(block, &mut node, SOURCES);
     if !node.is_open() {
         put(&mut node, "config.name", line, name.as_str());
-        // The tool hides the metadata that servers add.
-        put(&mut node, "config.metadata", line, Value::Unknown);
+        node.set("config.metadata", block.metadata());
         if node.count("state.messages") == Some(0) && node.count("state.num_subjects").is_none() {
             put(&mut node, "state.num_subjects", line, 0_u64);
         }

@@ -33,7 +33,11 @@ impl Outcome {
             return Self::Findings;
         }
         let missing = |named| {
-            report.systems.iter().find_map(|system| incomplete(system, named)).or_else(|| unread(report))
+            report
+                .systems
+                .iter()
+                .find_map(|system| incomplete(system, named))
+                .or_else(|| unread(report))
         };
         coverage.and_then(missing).map_or(Self::Passed, Self::Incomplete)
     }
@@ -89,7 +93,8 @@ pub(super) fn fails(finding: &Finding, severity: Severity, open_only: bool) -> b
 /// A file with evidence that was not read whole.
 fn unread(report: &Report) -> Option<String> {
     let mut files = report.inputs.iter().flat_map(Input::files);
-    let file = files.find(|file| matches!(file.outcome.state, FileState::NotRead | FileState::PartlyRead))?;
+    let file = files
+        .find(|file| matches!(file.outcome.state, FileState::NotRead | FileState::PartlyRead))?;
     Some(format!("--require-coverage: {} was not read whole: {}", file.path, file.outcome))
 }
 

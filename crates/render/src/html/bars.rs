@@ -7,7 +7,7 @@ use maud::{Markup, html};
 use super::axis::{Axis, percent};
 use super::colour;
 use nats_hindsight_analyzer::report::{EpochRow, Line, Mark, SystemReport, runs};
-use nats_hindsight_analyzer::words::{duration_ms, minute_beside, second};
+use nats_hindsight_analyzer::words::{duration_ms, known, minute_beside, second};
 
 /// Height of a bar by severity, so that severity is more than a colour.
 fn height(word: &str) -> u32 {
@@ -85,11 +85,11 @@ pub(super) fn epochs(system: &SystemReport, axis: &Axis) -> Markup {
 
 fn dot(epoch: &EpochRow, axis: &Axis) -> Markup {
     let (class, fill) = if epoch.complete { ("ink", colour("ink")) } else { ("ring", "#fff") };
-    let time = second(&epoch.time);
+    let time = known(&epoch.time).map(second);
     html! {
         circle cx=(percent(axis.at(epoch.index))) cy="11" r="4" class=(class) fill=(fill)
-            stroke=(colour("ink")) stroke-width="2" data-at=(time) {
-            title { (time.replace('T', " ")) " UTC" }
+            stroke=(colour("ink")) stroke-width="2" data-at=[time] {
+            title { @if let Some(time) = time { (time.replace('T', " ")) " UTC" } @else { "Time unknown" } }
         }
     }
 }

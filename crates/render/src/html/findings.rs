@@ -11,7 +11,7 @@ use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{
     Event, EventRow, Finding, Line, Report, Severity, SystemReport,
 };
-use nats_hindsight_analyzer::words::{self, count, minute_beside, second};
+use nats_hindsight_analyzer::words::{self, count, known, minute_beside, second};
 
 /// Most rows; further ones are counted.
 const ROWS: usize = 300;
@@ -64,7 +64,7 @@ pub(super) fn section<'a>(
                 span {}
                 h3 { @if total > 0 { "Findings" } @else { "Recorded" } }
                 (bars::times(system, axis))
-                span class="soft" { "UTC" }
+                span class="soft" { @if system.epochs.iter().any(|epoch| !epoch.time_unknown) { "UTC" } }
             }
             div class="row" {
                 span {}
@@ -132,7 +132,8 @@ fn draw(
     let further = findings.get(in_full..).unwrap_or_default();
     html! {
         details class="finding" data-words=(search_words(findings, line))
-            data-from=(second(first.unwrap_or_default())) data-to=(second(until)) {
+            data-from=(second(first.and_then(known).unwrap_or_default()))
+            data-to=(second(known(until).unwrap_or_default())) {
             summary class="row" {
                 (mark(line.severity))
                 span class=(if *is_effect { "effect" } else { "" }) {

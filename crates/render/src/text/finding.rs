@@ -9,7 +9,7 @@ use crate::value::scalar;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Evidence, Finding, Gap, SystemReport};
 use nats_hindsight_analyzer::words::{
-    at_least, at_most, began, between, clock, count, ended, epochs,
+    at_least, at_most, began, between, clock, count, ended, epochs, is_unknown,
 };
 
 /// Facts shown; the rest is counted.
@@ -98,7 +98,11 @@ fn time(canvas: &mut Canvas, system: &SystemReport, finding: &Finding) {
 
 fn still_open(finding: &Finding) -> String {
     let last = &finding.last_seen;
-    let state = if finding.is_current() { "open, last seen" } else { "not known; last seen at" };
+    let state = match (finding.is_current(), is_unknown(&last.time)) {
+        (true, false) => "open, last seen",
+        (true, true) => "open, last seen at",
+        (false, _) => "not known; last seen at",
+    };
     format!("{state} {} (epoch {})", clock(&last.time), last.epoch)
 }
 

@@ -208,7 +208,9 @@ impl Row<'_> {
             let marks = plain::pad(&timeline(&self.line.marks, widths.marks), widths.marks);
             pieces.push((Tone::Plain, marks + "  "));
         }
-        pieces.push((Tone::Faint, self.when.clone()));
+        if !self.when.is_empty() {
+            pieces.push((Tone::Faint, self.when.clone()));
+        }
         let pieces: Vec<(Tone, &str)> =
             pieces.iter().map(|(tone, text)| (*tone, text.as_str())).collect();
         canvas.line(0, &pieces);

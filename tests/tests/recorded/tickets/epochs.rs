@@ -13,7 +13,10 @@ fn rounds(path: impl Fn(i64, &str, &str) -> String) -> Vec<(String, String)> {
     let mut files = Vec::new();
     for (round, server) in (0..2).flat_map(|round| SERVERS.map(|server| (round, server))) {
         for (artifact, endpoint) in [("variables", "varz"), ("routes", "routez")] {
-            files.push((path(round, server, endpoint), later(reply(0, server, artifact), round * 10).to_string()));
+            files.push((
+                path(round, server, endpoint),
+                later(reply(0, server, artifact), round * 10).to_string(),
+            ));
         }
         files.push((path(round, server, "healthz"), json!({"status": "ok"}).to_string()));
     }
@@ -32,7 +35,8 @@ fn shape(judged: &Judged) -> Vec<(usize, usize)> {
 
 #[test]
 fn every_layout_of_folders_gives_the_same_epochs() {
-    let by_round = judge(&rounds(|round, server, endpoint| format!("{round}/{server}.{endpoint}.json")));
+    let by_round =
+        judge(&rounds(|round, server, endpoint| format!("{round}/{server}.{endpoint}.json")));
     assert_eq!(shape(&by_round), [(3, 2)]);
     assert_eq!(by_round.verdicts("SERVER_014", "A/a2"), ["ok", "ok"]);
     let layouts: [fn(i64, &str, &str) -> String; 3] = [
@@ -49,9 +53,13 @@ fn every_layout_of_folders_gives_the_same_epochs() {
 fn a_clock_that_is_ahead_does_not_mix_the_rounds() {
     let varz = |round: i64, server: &str| {
         let ahead = if server == "a3" { 15 } else { 0 };
-        (format!("{server}{round}"), later(reply(0, server, "variables"), round * 10 + ahead).to_string())
+        (
+            format!("{server}{round}"),
+            later(reply(0, server, "variables"), round * 10 + ahead).to_string(),
+        )
     };
-    let files: Vec<_> = (0..2).flat_map(|round| SERVERS.map(|server| varz(round, server))).collect();
+    let files: Vec<_> =
+        (0..2).flat_map(|round| SERVERS.map(|server| varz(round, server))).collect();
     let judged = judge(&files);
     assert_eq!(shape(&judged), [(3, 2)]);
     assert_eq!(judged.verdicts("SERVER_002", "A"), ["ok", "ok"]);
@@ -59,7 +67,9 @@ fn a_clock_that_is_ahead_does_not_mix_the_rounds() {
 
 #[test]
 fn servers_that_were_saved_minutes_apart_are_one_system() {
-    let varz = |(minutes, server): (i64, &str)| (server.to_owned(), later(reply(0, server, "variables"), minutes * 60).to_string());
+    let varz = |(minutes, server): (i64, &str)| {
+        (server.to_owned(), later(reply(0, server, "variables"), minutes * 60).to_string())
+    };
     let judged = judge(&[(0, "a1"), (5, "a2"), (10, "a3")].map(varz));
     assert_eq!(shape(&judged), [(3, 3)]);
     assert!(findings(&judged).iter().all(|finding| !finding.starts_with("HINT_001")));
@@ -83,7 +93,10 @@ fn sites_stay_apart_in_one_folder_and_under_the_same_names() {
 #[test]
 fn blanked_ids_and_names_do_not_merge_servers() {
     for fields in [&["server_id"][..], &["server_id", "server_name"]] {
-        for blank in ["REDACTED", "<hidden>", "xxxx", "", "ID"].into_iter().filter(|it| *it != "ID" || fields.len() == 1) {
+        for blank in ["REDACTED", "<hidden>", "xxxx", "", "ID"]
+            .into_iter()
+            .filter(|it| *it != "ID" || fields.len() == 1)
+        {
             let blanked = |server| {
                 let mut varz = reply(0, server, "variables");
                 fields.iter().for_each(|field| varz[field] = json!(blank));
@@ -104,6 +117,7 @@ fn routed_servers_from_before_2_2_are_one_cluster() {
     let old = |(server, version)| {
         let mut varz = reply(0, server, "variables");
         varz["cluster"].as_object_mut().unwrap().remove("name");
+        varz["jetstream"] = json!({});
         varz["version"] = json!(version);
         (server, varz.to_string())
     };

@@ -23,7 +23,10 @@ type Files = Vec<(String, Vec<u8>)>;
 fn healthy() -> Files {
     let files = sorted_entries(&fixtures().join("healthy")).into_iter();
     let snapshots = files.filter(|file| file.extension().is_some_and(|it| it == "zst"));
-    snapshots.enumerate().map(|(at, file)| (format!("{at}.ndjson.zst"), fs::read(file).unwrap())).collect()
+    snapshots
+        .enumerate()
+        .map(|(at, file)| (format!("{at}.ndjson.zst"), fs::read(file).unwrap()))
+        .collect()
 }
 
 fn beside_healthy(name: &str, bytes: &[u8]) -> Files {
@@ -63,7 +66,8 @@ fn evidence_that_was_not_read_rules_out_an_all_clear() {
     for (bytes, cause) in cases {
         let judged = judge(&beside_healthy("sent", bytes));
         let files = judged.report.inputs.iter().flat_map(Input::files);
-        let unread: Vec<_> = files.filter(|file| file.outcome.state == FileState::NotRead).collect();
+        let unread: Vec<_> =
+            files.filter(|file| file.outcome.state == FileState::NotRead).collect();
         assert!(matches!(unread[..], [one] if one.outcome.what.contains(cause)), "{unread:?}");
         let headline = &only_system(&judged).headline;
         assert!(!is_all_clear(&judged) && !headline.complete, "{cause}");
@@ -76,7 +80,10 @@ fn an_error_in_the_input_rules_out_an_all_clear() {
     let error = "$ nats stream ls\nnats: error: could not list streams: JetStream system temporarily unavailable (10008)\n";
     let judged = judge(&beside_healthy("terminal.txt", error.as_bytes()));
     let [problem] = judged.problems("reported_trouble")[..] else { panic!() };
-    assert!(problem.text.contains("10008") && problem.where_.as_ref().unwrap().ends_with("terminal.txt:2"));
+    assert!(
+        problem.text.contains("10008")
+            && problem.where_.as_ref().unwrap().ends_with("terminal.txt:2")
+    );
     assert!(!is_all_clear(&judged));
 }
 
@@ -93,7 +100,8 @@ fn other_files_are_only_listed_and_litter_is_not() {
         ("._0.ndjson.zst", b"\0\x05\x16\x07\0\x02\0\0Mac OS X"),
         (".git/HEAD", b"ref: refs/heads/main\n"),
     ];
-    let files = [healthy(), others.map(|(name, bytes)| (name.to_owned(), bytes.to_vec())).to_vec()].concat();
+    let files = [healthy(), others.map(|(name, bytes)| (name.to_owned(), bytes.to_vec())).to_vec()]
+        .concat();
     for judged in [judge(&files), judge(&[("ticket.zip", zipped(&files))])] {
         let ignored = states(&judged).into_iter().filter(|(_, state)| *state != FileState::Read);
         let listed = ["empty.json", "nats.conf", "notes.docx", "notes.txt", "screen.json"];
@@ -101,7 +109,12 @@ fn other_files_are_only_listed_and_litter_is_not() {
         assert!(is_all_clear(&judged));
         let report = &judged.report;
         assert!(text::render(report, false).contains("a configuration of nats-server"));
-        for shown in [text::render(report, false), json::render(report), html::render(report), markdown::render(report)] {
+        for shown in [
+            text::render(report, false),
+            json::render(report),
+            html::render(report),
+            markdown::render(report),
+        ] {
             assert!(!shown.contains("sw0rdfish"));
         }
     }
@@ -111,13 +124,18 @@ fn other_files_are_only_listed_and_litter_is_not() {
 #[test]
 fn links_that_are_not_followed_are_listed() {
     let (ticket, elsewhere) = (folder(&healthy()), folder(&[("more", "")]));
-    let link = |name: &str, to: &std::path::Path| std::os::unix::fs::symlink(to, ticket.path().join(name)).unwrap();
+    let link = |name: &str, to: &std::path::Path| {
+        std::os::unix::fs::symlink(to, ticket.path().join(name)).unwrap()
+    };
     link("circle", ticket.path());
     link("elsewhere", elsewhere.path());
     link("broken", &ticket.path().join("gone"));
     let judged = judge_folder(&ticket);
     let states = states(&judged);
-    assert_eq!(["circle", "elsewhere", "broken"].map(|name| states[name]), [FileState::Ignored, FileState::NotRead, FileState::NotRead]);
+    assert_eq!(
+        ["circle", "elsewhere", "broken"].map(|name| states[name]),
+        [FileState::Ignored, FileState::NotRead, FileState::NotRead]
+    );
 }
 
 #[test]
@@ -125,12 +143,24 @@ fn an_unpacked_archive_gives_the_report_of_the_archive() {
     let name = "jetstream_faults/epoch-001.zip";
     let packed = judge(&[("audit.zip", fs::read(bundles().join(name)).unwrap())]);
     let below = |folder: &str| -> Files {
-        unzipped(name).into_iter().map(|(path, bytes)| (path.replacen("capture/", folder, 1), bytes)).collect()
+        unzipped(name)
+            .into_iter()
+            .map(|(path, bytes)| (path.replacen("capture/", folder, 1), bytes))
+            .collect()
     };
-    let forms = [below("capture/"), below("renamed/"), vec![("ticket.zip".to_owned(), zipped(&below("a/b/capture/")))]];
+    let forms = [
+        below("capture/"),
+        below("renamed/"),
+        vec![("ticket.zip".to_owned(), zipped(&below("a/b/capture/")))],
+    ];
     for files in forms {
         let unpacked = judge(&files);
-        assert_eq!(json::render(only_system(&unpacked)), json::render(only_system(&packed)), "{}", files[0].0);
+        assert_eq!(
+            json::render(only_system(&unpacked)),
+            json::render(only_system(&packed)),
+            "{}",
+            files[0].0
+        );
         assert_eq!(states(&unpacked).into_values().collect::<Vec<_>>(), [FileState::Read]);
     }
 }
@@ -138,7 +168,10 @@ fn an_unpacked_archive_gives_the_report_of_the_archive() {
 #[test]
 fn a_file_beside_a_run_in_its_archive_is_read() {
     let output = ("info.txt".to_owned(), printed("troubled/stream-info-JOBS.txt").into_bytes());
-    let judged = judge(&[("ticket.zip", zipped(&[unzipped("healthy/epoch-000.zip"), vec![output]].concat()))]);
+    let judged = judge(&[(
+        "ticket.zip",
+        zipped(&[unzipped("healthy/epoch-000.zip"), vec![output]].concat()),
+    )]);
     assert_eq!(states(&judged).into_keys().collect::<Vec<_>>(), ["info.txt", "ticket.zip"]);
     assert!(super::findings(&judged).contains("JETSTREAM_003 JOBS"));
 }
@@ -147,10 +180,16 @@ fn a_file_beside_a_run_in_its_archive_is_read() {
 fn an_unpacked_snapshot_gives_the_report_of_the_snapshot() {
     let unpacked = |save: fn(String) -> Vec<u8>| -> Files {
         let text = |bytes: &[u8]| String::from_utf8(zstd::decode_all(bytes).unwrap()).unwrap();
-        healthy().into_iter().map(|(name, bytes)| (name.replace(".zst", ""), save(text(&bytes)))).collect()
+        healthy()
+            .into_iter()
+            .map(|(name, bytes)| (name.replace(".zst", ""), save(text(&bytes))))
+            .collect()
     };
     let by_powershell = |text: String| {
-        format!("\u{feff}{}", text.replace('\n', "\r\n")).encode_utf16().flat_map(u16::to_le_bytes).collect()
+        format!("\u{feff}{}", text.replace('\n', "\r\n"))
+            .encode_utf16()
+            .flat_map(u16::to_le_bytes)
+            .collect()
     };
     let packed = judge(&healthy());
     for files in [unpacked(String::into_bytes), unpacked(by_powershell)] {
@@ -166,7 +205,8 @@ fn the_commands_name_what_they_did_not_read() {
     assert!(hindsight(&[&"inspect", &path]).stdout.contains("server.log"));
     assert!(hindsight(&[&"analyze", &path, &"--full"]).stdout.contains("a log of nats-server"));
     assert_eq!(hindsight(&[&"analyze", &path, &"--require-coverage"]).code, 4);
-    let nothing = folder(&[("screen.png", &b"\x89PNG\r\n\x1a\n"[..]), ("nats.conf", CONFIG.as_bytes())]);
+    let nothing =
+        folder(&[("screen.png", &b"\x89PNG\r\n\x1a\n"[..]), ("nats.conf", CONFIG.as_bytes())]);
     let refused = hindsight(&[&"analyze", &nothing.path()]);
     assert_eq!(refused.code, 3);
     assert!(refused.stdout.contains("screen.png") && refused.stdout.contains("nats.conf"));

@@ -31,10 +31,8 @@ impl Unread {
 
     /// That the input reports errors. The problems of the report quote them.
     pub(super) fn troubles(&self) -> Option<Sentence> {
-        let errors =
-            count(self.troubles.len(), "error or reached limit", "errors or reached limits");
-        (!self.troubles.is_empty())
-            .then(|| format!("The input reports {errors}, listed under problems").into())
+        let problems = count(self.troubles.len(), "problem", "problems");
+        (!self.troubles.is_empty()).then(|| format!("The input itself reports {problems}").into())
     }
 
     /// How many files with evidence were not read.

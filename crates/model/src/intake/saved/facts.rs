@@ -215,6 +215,8 @@ impl Facts {
         self.about =
             asset.text("stream_name").map_or_else(|| name.into(), |of| format!("{of} > {name}"));
         self.page.clone_from(&self.about);
+        // `nats stream state` prints the block of `nats stream info` without the configuration.
+        self.options += if asset.get("config.num_replicas").is_some() { "1" } else { "0" };
         let time = asset.text("ts").and_then(|time| time.parse().ok());
         let mut sender = Sender { time, jetstream: true, ..Sender::default() };
         if let Some(group) = asset.get("cluster") {

@@ -2,6 +2,7 @@
 //!
 //! Merging documents of different moments would let the healthy one hide the trouble in the other.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use nats_hindsight_bundle::pasted::{Kind, Node, Value};
@@ -29,13 +30,15 @@ struct State {
     silent: Option<Vec<String>>,
     /// Messages of a stream, or those of a consumer that wait for their acknowledgement.
     count: Option<u64>,
+    /// The last sequence of a stream, or the deliveries of a consumer. Both only grow.
+    progress: Option<u64>,
 }
 
 impl States {
     pub(super) fn of(kind: &Kind, content: &Node) -> Self {
         let mut states = Self::default();
         if let Some(meta) = content.get("meta_cluster").or_else(|| content.get("jetstream.meta")) {
-            states.0.insert(Thing::default(), State::of(Some(meta), None));
+            states.0.insert(Thing::default(), State::of(Some(meta), None, None));
         }
         match kind {
             Kind::Stream => states.add_stream(content),
@@ -57,14 +60,20 @@ impl States {
 
     fn add_stream(&mut self, stream: &Node) {
         let name = stream_name(stream).unwrap_or_default();
-        let state = State::of(stream.get("cluster"), stream.count("state.messages"));
+        let state = State::of(
+            stream.get("cluster"),
+            stream.count("state.messages"),
+            stream.count("state.last_seq"),
+        );
         self.0.insert((name.to_owned(), String::new()), state);
         items(stream, "consumer_detail").iter().for_each(|it| self.add_consumer(name, it));
     }
 
     fn add_consumer(&mut self, stream: &str, consumer: &Node) {
         let name = consumer.text("name").unwrap_or_default();
-        let state = State::of(consumer.get("cluster"), consumer.count("num_ack_pending"));
+        let (pending, delivered) =
+            (consumer.count("num_ack_pending"), consumer.count("delivered.consumer_seq"));
+        let state = State::of(consumer.get("cluster"), pending, delivered);
         self.0.insert((stream.to_owned(), name.to_owned()), state);
     }
 
@@ -88,11 +97,29 @@ impl States {
             .iter()
             .all(|(thing, state)| self.0.get(thing).is_none_or(|known| known.admits(state)))
     }
+
+    /// Whether it shows a stream or a consumer with its progress.
+    pub(super) fn has_counters(&self) -> bool {
+        self.0.values().any(|state| state.progress.is_some())
+    }
+
+    /// Whether the counters put these before or after others. `None` if they disagree.
+    pub(super) fn order(&self, other: &Self) -> Option<Ordering> {
+        let mut orders = self
+            .0
+            .iter()
+            .filter_map(|(thing, own)| Some(own.progress?.cmp(&other.0.get(thing)?.progress?)))
+            .filter(|order| order.is_ne());
+        let first = orders.next().unwrap_or(Ordering::Equal);
+        orders.all(|order| order == first).then_some(first)
+    }
 }
 
 impl State {
-    fn of(group: Option<&Node>, count: Option<u64>) -> Self {
-        let Some(group) = group else { return Self { leader: None, silent: None, count } };
+    fn of(group: Option<&Node>, count: Option<u64>, progress: Option<u64>) -> Self {
+        let Some(group) = group else {
+            return Self { leader: None, silent: None, count, progress };
+        };
         let (leader, replicas) = (group.text("leader"), items(group, "replicas"));
         let is_shown =
             leader.is_some() || !replicas.is_empty() || group.get("cluster_size").is_some();
@@ -111,6 +138,7 @@ impl State {
             leader: is_shown.then(|| leader.unwrap_or_default().to_owned()),
             silent: (leader.is_some() && leads && is_timed).then_some(silent),
             count,
+            progress,
         }
     }
 

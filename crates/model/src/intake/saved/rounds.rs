@@ -3,6 +3,7 @@
 //! Documents are of one epoch as long as there is at most a minute between one and the next, and no request is
 //! answered twice. A document without a time joins the epoch of its neighbours, unless it contradicts them.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::SignedDuration;
@@ -25,7 +26,8 @@ pub(super) type Round<'a> = Vec<&'a Piece>;
 pub(super) type Sequence<'a> = Vec<Round<'a>>;
 
 /// The epochs of a system, whose documents are in order. Those with a time are one sequence. Epochs without one are
-/// a sequence only if they follow each other in a file: otherwise nothing says which came first.
+/// a sequence only if they follow each other in a file, or if they show the same state and differ in counters:
+/// otherwise nothing says which came first.
 pub(super) fn divide(pieces: &[Piece]) -> Vec<Sequence<'_>> {
     let mut seen = BTreeSet::new();
     let (timed, mut untimed): (Round<'_>, Round<'_>) =
@@ -98,10 +100,27 @@ fn at_unknown_times<'a>(pieces: &[&'a Piece]) -> Vec<Vec<Filling<'a>>> {
             sequences.iter_mut().rev().take(MAX_SEARCHED).filter_map(|it| it.last_mut());
         match others.find(|round| own.len() == 1 && file.iter().all(|piece| round.admits(piece))) {
             Some(round) => file.iter().for_each(|piece| round.add(piece)),
-            None => sequences.push(own),
+            None => match sequences.last_mut().and_then(|last| Some((place(&own, last)?, last))) {
+                Some((at, last)) => last.insert(at, own.remove(0)),
+                None => sequences.push(own),
+            },
         }
     }
     sequences
+}
+
+/// Where the only round of a file belongs among others that show the same leaders, members and backlogs, by its
+/// counters.
+fn place(own: &[Filling<'_>], sequence: &[Filling<'_>]) -> Option<usize> {
+    let [round] = own else { return None };
+    if sequence.len() > MAX_SEARCHED {
+        return None;
+    }
+    let order = |other: &Filling<'_>| {
+        round.states.order(&other.states).filter(|_| other.states.admit(&round.states))
+    };
+    let orders: Vec<Ordering> = sequence.iter().map(order).collect::<Option<_>>()?;
+    round.states.has_counters().then(|| orders.iter().take_while(|order| order.is_ge()).count())
 }
 
 /// An epoch while documents without a time are added.

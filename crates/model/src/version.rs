@@ -23,7 +23,7 @@ pub enum Gap {
     Unparsed,
 }
 
-fn parse(text: &str) -> Option<semver::Version> {
+pub(crate) fn parse(text: &str) -> Option<semver::Version> {
     semver::Version::parse(text.trim_start_matches('v')).ok()
 }
 

@@ -199,7 +199,7 @@ pub struct Declared {
 }
 
 impl Declared {
-    /// The first releases that report it; `None` if all of them do since 2.10.0.
+    /// The first releases that report it; `None` if every release with the feature does.
     pub const fn since(&self) -> Option<Since> {
         self.since
     }
@@ -211,8 +211,9 @@ impl Declared {
     }
 
     /// Whether a server of this version is known to report it. Otherwise a missing field does not mean zero.
+    /// Without a version, the fields of 2.10.0 count as reported.
     pub fn is_reported_by(&self, version: Option<&str>) -> bool {
-        self.since.is_none_or(|since| version.is_some_and(|version| since.includes(version)))
+        self.since.is_none_or(|since| since.is_expected_of(version))
     }
 }
 
@@ -249,7 +250,7 @@ impl<T, V> fmt::Debug for Column<T, V> {
 }
 
 /// Declares the columns of a table: two lines each. `or Zero` where servers omit a zero, `is Counter`
-/// or `is Setting` where it is no gauge. A field that is newer than 2.10.0 names its first releases:
+/// or `is Setting` where it is no gauge. A field that older servers lack names its first releases:
 /// `, introduced [(2, 11, 0)]` if the feature came with them, `, reported […]` if only the field did.
 macro_rules! columns {
     ($table:ident: $(

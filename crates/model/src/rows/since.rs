@@ -5,7 +5,10 @@
 
 use std::fmt;
 
-use crate::version::generation;
+use crate::version::{generation, parse};
+
+/// A server whose version is unknown is assumed to report the fields of this release.
+const BASELINE: Release = (2, 10, 0);
 
 /// Major, minor and patch number.
 type Release = (u64, u64, u64);
@@ -32,6 +35,14 @@ impl Since {
     /// Whether older servers lack the feature itself, so that it is certainly not in use there.
     pub const fn is_feature(self) -> bool {
         self.is_feature
+    }
+
+    /// Whether a server may be expected to report the column, even if its version is unknown or unreadable.
+    pub(super) fn is_expected_of(self, version: Option<&str>) -> bool {
+        match version.filter(|version| parse(version).is_some()) {
+            Some(version) => self.includes(version),
+            None => self.releases.iter().all(|release| *release <= BASELINE),
+        }
     }
 
     /// Whether a server of this version is known to report the column.
@@ -68,5 +79,14 @@ mod tests {
             assert!(!since.includes(version), "{version}");
         }
         assert_eq!(since.to_string(), "2.10.28 and 2.11.2");
+    }
+
+    #[test]
+    fn an_unknown_version_is_expected_to_report_the_fields_of_2_10() {
+        let (old, new) = (Since::reported(&[(2, 10, 0)]), Since::reported(&[(2, 10, 4)]));
+        for version in [None, Some("dev")] {
+            assert!(old.is_expected_of(version) && !new.is_expected_of(version), "{version:?}");
+        }
+        assert!(!old.is_expected_of(Some("2.9.25")) && new.is_expected_of(Some("2.10.4")));
     }
 }

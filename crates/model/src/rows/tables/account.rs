@@ -165,7 +165,7 @@ pub mod counters {
         /// Leaf connections.
         LEAFS: u64 = "leafnodes" or Zero;
         /// Subscriptions.
-        SUBSCRIPTIONS: u64 = "num_subscriptions" or Zero;
+        SUBSCRIPTIONS: u64 = "num_subscriptions" or Zero, reported [(2, 10, 0)];
         /// Clients and links that were cut off because they read too slowly.
         SLOW_CONSUMERS: u64 = "slow_consumers" or Zero is Counter;
     }

@@ -58,9 +58,9 @@ pub mod open {
         /// Id of the connection on its server.
         ID: u64 = "cid";
         /// `Client`, or what else it is.
-        KIND: SmolStr = "kind" or Zero;
+        KIND: SmolStr = "kind" or Zero, reported [(2, 4, 0)];
         /// How it speaks: `nats`, `websocket` or `mqtt`.
-        PROTOCOL: SmolStr = "type" or Zero;
+        PROTOCOL: SmolStr = "type" or Zero, reported [(2, 4, 0)];
         /// Address.
         IP: SmolStr = "ip";
         /// When it connected.
@@ -80,11 +80,11 @@ pub mod open {
         /// Language of the client library.
         LANG: SmolStr = "lang" or Zero;
         /// Account, if it was asked for. An archive has it in another reply, where exports and own checks find it.
-        ACCOUNT: SmolStr = "account" or Zero;
+        ACCOUNT: SmolStr = "account" or Zero, reported [(2, 1, 2)];
         /// User, if it was asked for. The collector hides those that a configuration names.
         USER: SmolStr = "authorized_user" or Zero;
         /// JWT of the user. Servers hide those of bearer tokens since 2.11.17, 2.12.8 and 2.14.0.
-        JWT: SmolStr = "jwt" or Zero;
+        JWT: SmolStr = "jwt" or Zero, reported [(2, 2, 0)];
     }
 }
 
@@ -96,7 +96,7 @@ pub mod closed {
         /// Id of the connection on its server.
         ID: u64 = "cid";
         /// `Client`, or what else it was.
-        KIND: SmolStr = "kind" or Zero;
+        KIND: SmolStr = "kind" or Zero, reported [(2, 4, 0)];
         /// Address.
         IP: SmolStr = "ip";
         /// When it connected.
@@ -112,9 +112,9 @@ pub mod closed {
         /// Language of the client library.
         LANG: SmolStr = "lang" or Zero;
         /// Account, if it was asked for and the login succeeded.
-        ACCOUNT: SmolStr = "account" or Zero;
+        ACCOUNT: SmolStr = "account" or Zero, reported [(2, 1, 2)];
         /// How it spoke: `nats`, `websocket` or `mqtt`.
-        PROTOCOL: SmolStr = "type" or Zero;
+        PROTOCOL: SmolStr = "type" or Zero, reported [(2, 4, 0)];
         /// User, if it was asked for. The collector hides those that a configuration names.
         USER: SmolStr = "authorized_user" or Zero;
     }

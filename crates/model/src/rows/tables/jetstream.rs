@@ -20,7 +20,7 @@ columns! { JetStream:
     /// Domain.
     DOMAIN: SmolStr = "config.domain" or Zero is Setting;
     /// Requests to the API that wait.
-    API_INFLIGHT: u64 = "api.inflight" or Zero;
+    API_INFLIGHT: u64 = "api.inflight" or Zero, reported [(2, 7, 0)];
     /// Streams with a replica on this server.
     STREAMS: u64 = "streams";
     /// Consumers with a replica on this server.
@@ -30,7 +30,7 @@ columns! { JetStream:
     /// Name of the server that leads the meta group.
     META_LEADER: SmolStr = "meta_cluster.leader";
     /// How many members the meta group has, whether they answer or not.
-    META_SIZE: u64 = "meta_cluster.cluster_size";
+    META_SIZE: u64 = "meta_cluster.cluster_size", reported [(2, 6, 2)];
     /// How many members must agree.
     META_QUORUM: u64 = "meta_cluster.quorum_needed", reported [(2, 15, 0)];
     /// Requests to the API that wait at this server; those to the leader change streams and consumers.

@@ -41,11 +41,11 @@ pub mod route {
         /// Id of the other server.
         REMOTE_ID: SmolStr = "remote_id";
         /// Name of the other server.
-        REMOTE_NAME: SmolStr = "remote_name";
+        REMOTE_NAME: SmolStr = "remote_name", reported [(2, 9, 16)];
         /// The account that has this connection for itself; empty for all others.
         ACCOUNT: SmolStr = "account" or Zero;
         /// Round trip; 0 if it was not measured yet.
-        RTT: Duration = "rtt";
+        RTT: Duration = "rtt", reported [(2, 1, 0)];
         /// Bytes that wait to be sent.
         PENDING: u64 = "pending_size";
     }
@@ -95,9 +95,9 @@ pub mod leaf {
 
     columns! { Leaf:
         /// Name of the server at the other end.
-        NAME: SmolStr = "name";
+        NAME: SmolStr = "name", reported [(2, 9, 15)];
         /// Whether this server is the leaf, and the other end its hub.
-        IS_SPOKE: bool = "is_spoke" or Zero;
+        IS_SPOKE: bool = "is_spoke" or Zero, reported [(2, 9, 15)];
         /// Account that it serves.
         ACCOUNT: SmolStr = "account" or Zero;
         /// Address of the other end.

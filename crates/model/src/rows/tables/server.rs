@@ -21,7 +21,7 @@ columns! { Server:
     /// Percent of one core over the last second.
     CPU: f64 = "cpu";
     /// Processors that the process may use. It follows the limit of a container.
-    PROCESSORS: u64 = "gomaxprocs";
+    PROCESSORS: u64 = "gomaxprocs", reported [(2, 1, 6)];
     /// Processors of the machine.
     CORES: u64 = "cores";
     /// Memory of the process in bytes.
@@ -41,13 +41,15 @@ columns! { Server:
     /// Clients and links that were cut off because they read too slowly.
     SLOW_CONSUMERS: u64 = "slow_consumers" or Zero is Counter;
     /// Those that were clients.
-    SLOW_CLIENTS: u64 = "slow_consumer_stats.clients" or Zero is Counter;
+    SLOW_CLIENTS: u64 = "slow_consumer_stats.clients" or Zero is Counter,
+        reported [(2, 10, 0)];
     /// Those that were routes.
-    SLOW_ROUTES: u64 = "slow_consumer_stats.routes" or Zero is Counter;
+    SLOW_ROUTES: u64 = "slow_consumer_stats.routes" or Zero is Counter, reported [(2, 10, 0)];
     /// Those that were connections to other clusters.
-    SLOW_GATEWAYS: u64 = "slow_consumer_stats.gateways" or Zero is Counter;
+    SLOW_GATEWAYS: u64 = "slow_consumer_stats.gateways" or Zero is Counter,
+        reported [(2, 10, 0)];
     /// Those that were leaf connections.
-    SLOW_LEAFS: u64 = "slow_consumer_stats.leafs" or Zero is Counter;
+    SLOW_LEAFS: u64 = "slow_consumer_stats.leafs" or Zero is Counter, reported [(2, 10, 0)];
     /// Connections that were closed because the other end did not answer pings.
     STALE_CONNECTIONS: u64 = "stale_connections" is Counter, reported [(2, 12, 0)];
     /// Those that were clients.
@@ -76,19 +78,20 @@ columns! { Server:
     /// Address on which clients are accepted.
     HOST: SmolStr = "host" is Setting;
     /// The user as whom MQTT clients without a login are let in.
-    MQTT_NO_AUTH_USER: SmolStr = "mqtt.no_auth_user" or Zero is Setting;
+    MQTT_NO_AUTH_USER: SmolStr = "mqtt.no_auth_user" or Zero is Setting, reported [(2, 8, 0)];
     /// The user as whom websocket clients without a login are let in.
-    WEBSOCKET_NO_AUTH_USER: SmolStr = "websocket.no_auth_user" or Zero is Setting;
+    WEBSOCKET_NO_AUTH_USER: SmolStr = "websocket.no_auth_user" or Zero is Setting,
+        reported [(2, 8, 0)];
     /// When the configuration was loaded.
     CONFIG_LOADED: Timestamp = "config_load_time";
     /// Digest of the configuration.
     CONFIG_DIGEST: SmolStr = "config_digest", reported [(2, 11, 0)];
     /// Name of the server; its id if it has none.
-    NAME: SmolStr = "server_name" is Setting;
+    NAME: SmolStr = "server_name" is Setting, reported [(2, 1, 2)];
     /// Name of the cluster.
     CLUSTER: SmolStr = "cluster.name" or Zero is Setting;
     /// Connections to each other server of the cluster, over which accounts are spread.
-    POOL_SIZE: u64 = "cluster.pool_size" or Zero is Setting;
+    POOL_SIZE: u64 = "cluster.pool_size" or Zero is Setting, introduced [(2, 10, 0)];
     /// The clusters that the configuration names as gateways.
     GATEWAYS: Names = "gateway.gateways" or Zero is Setting;
     /// Name of the own cluster among the gateways.
@@ -106,7 +109,7 @@ columns! { Server:
     /// Bytes that file streams use.
     JS_STORAGE: u64 = "jetstream.stats.storage";
     /// Bytes that streams with a limit were promised on disk.
-    JS_RESERVED_STORAGE: u64 = "jetstream.stats.reserved_storage";
+    JS_RESERVED_STORAGE: u64 = "jetstream.stats.reserved_storage", reported [(2, 6, 0)];
     /// Most bytes that file streams may use.
     JS_MAX_STORAGE: i64 = "jetstream.config.max_storage" is Setting;
     /// Requests to the API of JetStream that it answered: create, list, look up. Not publishing, nor reading.
@@ -114,13 +117,13 @@ columns! { Server:
     /// Those of them that failed.
     JS_API_ERRORS: u64 = "jetstream.stats.api.errors" is Counter;
     /// Requests to the API of JetStream that wait.
-    JS_API_INFLIGHT: u64 = "jetstream.stats.api.inflight" or Zero;
+    JS_API_INFLIGHT: u64 = "jetstream.stats.api.inflight" or Zero, reported [(2, 7, 0)];
     /// Name of the server that leads the meta group.
-    JS_META_LEADER: SmolStr = "jetstream.meta.leader";
+    JS_META_LEADER: SmolStr = "jetstream.meta.leader", reported [(2, 3, 0)];
     /// Requests to the API of JetStream that wait.
     JS_META_PENDING: u64 = "jetstream.meta.pending", reported [(2, 10, 21)];
     /// Raft groups with a member here, the meta group included.
-    HA_ASSETS: u64 = "jetstream.stats.ha_assets";
+    HA_ASSETS: u64 = "jetstream.stats.ha_assets", reported [(2, 7, 3)];
     /// Most Raft groups; 0 for no limit.
     MAX_HA_ASSETS: u64 = "jetstream.limits.max_ha_assets" or Zero is Setting, reported [(2, 11, 0)];
     /// When the certificate for clients ends.
@@ -138,11 +141,11 @@ columns! { Server:
     /// Whether clients have to use TLS.
     TLS_REQUIRED: bool = "tls_required" or Zero is Setting;
     /// Whether routes use TLS.
-    TLS_CLUSTER: bool = "cluster.tls_required" or Zero is Setting;
+    TLS_CLUSTER: bool = "cluster.tls_required" or Zero is Setting, reported [(2, 2, 0)];
     /// Whether connections to other clusters use TLS.
-    TLS_GATEWAY: bool = "gateway.tls_required" or Zero is Setting;
+    TLS_GATEWAY: bool = "gateway.tls_required" or Zero is Setting, reported [(2, 2, 0)];
     /// Whether leaf connections have to use TLS.
-    TLS_LEAF: bool = "leaf.tls_required" or Zero is Setting;
+    TLS_LEAF: bool = "leaf.tls_required" or Zero is Setting, reported [(2, 2, 0)];
 }
 
 /// Columns of [`Operator`].

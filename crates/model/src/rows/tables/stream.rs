@@ -30,9 +30,9 @@ pub mod account {
         NAME: SmolStr = "name";
         /// Most bytes that its streams may take on disk, over all replicas; 18446744073709551615 for no
         /// limit. 0 if it may not use file storage, or if its limits are tiered (see `account-details`).
-        MAX_STORAGE: u64 = "reserved_storage";
+        MAX_STORAGE: u64 = "reserved_storage", reported [(2, 6, 0)];
         /// The same for memory.
-        MAX_MEMORY: u64 = "reserved_memory";
+        MAX_MEMORY: u64 = "reserved_memory", reported [(2, 6, 0)];
         /// Bytes that its streams take on disk, over all servers and replicas.
         STORAGE: u64 = "storage";
         /// Bytes that its streams take in memory, over all servers and replicas.
@@ -60,13 +60,13 @@ columns! { Stream:
     /// Name.
     NAME: SmolStr = "name";
     /// When it was created. Another time means another stream.
-    CREATED: Timestamp = "created";
+    CREATED: Timestamp = "created", reported [(2, 9, 7)];
     /// Cluster of its servers.
     CLUSTER: SmolStr = "cluster.name";
     /// Raft group, as its members name it. A member that has not joined yet has none.
     GROUP: SmolStr = "cluster.raft_group", reported [(2, 10, 4)];
     /// Raft group, also of a stream with one replica.
-    RAFT_GROUP: SmolStr = "stream_raft_group";
+    RAFT_GROUP: SmolStr = "stream_raft_group", reported [(2, 9, 15)];
     /// Name of the server that leads.
     LEADER: SmolStr = "cluster.leader";
     /// Since when it leads. Only the leader reports it.
@@ -84,15 +84,15 @@ columns! { Stream:
     /// When the last message came; the year 1 for never.
     LAST_TS: Timestamp = "state.last_ts";
     /// Different subjects among its messages.
-    SUBJECT_COUNT: u64 = "state.num_subjects" or Zero;
+    SUBJECT_COUNT: u64 = "state.num_subjects" or Zero, reported [(2, 7, 2)];
     /// Consumers with a replica on this server.
     CONSUMERS: u64 = "state.consumer_count";
     /// Messages of its origin that a mirror had left to take when the last one came.
-    MIRROR_LAG: u64 = "mirror.lag";
+    MIRROR_LAG: u64 = "mirror.lag", reported [(2, 7, 1)];
     /// Nanoseconds since a mirror had the last word of its origin, which comes every second; -1 for never.
-    MIRROR_ACTIVE: i64 = "mirror.active";
+    MIRROR_ACTIVE: i64 = "mirror.active", reported [(2, 7, 1)];
     /// Why a mirror cannot reach its origin.
-    MIRROR_ERROR: SmolStr = "mirror.error.description" or Zero;
+    MIRROR_ERROR: SmolStr = "mirror.error.description" or Zero, reported [(2, 7, 1)];
     /// Subjects that it stores.
     SUBJECTS: Names = "config.subjects" or Zero is Setting;
     /// When messages are deleted: `limits`, `interest` or `workqueue`.
@@ -191,7 +191,7 @@ pub mod consumer {
         /// When it was created. Another time means another consumer.
         CREATED: Timestamp = "created";
         /// The server's clock.
-        NOW: Timestamp = "ts";
+        NOW: Timestamp = "ts", reported [(2, 10, 0)];
         /// Raft group, as its members name it. One replica has none, nor has a member that has not joined yet.
         GROUP: SmolStr = "cluster.raft_group", reported [(2, 10, 4)];
         /// Name of the server that leads.
@@ -209,11 +209,11 @@ pub mod consumer {
         /// Sequence of the last message that it delivered.
         DELIVERED_SEQ: u64 = "delivered.stream_seq";
         /// When it last delivered. The leader forgets it with a restart.
-        DELIVERED_AT: Timestamp = "delivered.last_active";
+        DELIVERED_AT: Timestamp = "delivered.last_active", reported [(2, 4, 0)];
         /// Deliveries up to which all are acknowledged.
         ACKED: u64 = "ack_floor.consumer_seq";
         /// When the last one was acknowledged. The leader forgets it with a restart.
-        ACKED_AT: Timestamp = "ack_floor.last_active";
+        ACKED_AT: Timestamp = "ack_floor.last_active", reported [(2, 4, 0)];
         /// Messages that were delivered and wait for their acknowledgement.
         ACK_PENDING: u64 = "num_ack_pending";
         /// Messages that are being delivered again at this moment.
@@ -223,7 +223,7 @@ pub mod consumer {
         /// Clients that wait for a message.
         WAITING: u64 = "num_waiting" or Zero;
         /// Whether a client is subscribed to it.
-        PUSH_BOUND: bool = "push_bound" or Zero;
+        PUSH_BOUND: bool = "push_bound" or Zero, reported [(2, 4, 0)];
         /// Whether its owner paused it.
         PAUSED: bool = "paused" or Zero, introduced [(2, 11, 0)];
         /// Most messages that may wait for their acknowledgement; 0 and -1 for no limit.

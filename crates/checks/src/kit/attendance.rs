@@ -30,7 +30,7 @@ pub(crate) struct Attendance {
     answered: BTreeMap<SmolStr, Process>,
     /// Servers that others list as peers.
     listed: BTreeSet<SmolStr>,
-    /// Clusters in which a server told its peers.
+    /// Clusters in which a server told its peers, and all of those have names.
     told: BTreeSet<SmolStr>,
     /// The members of the meta group, as its leader sees them.
     members: BTreeMap<SmolStr, Member>,
@@ -64,6 +64,7 @@ impl Attendance {
             let cluster = server.cluster.clone().unwrap_or_else(|| server.name.clone());
             all.clusters.insert(server.name.clone(), cluster);
         }
+        let mut with_unnamed = BTreeSet::new();
         for (by, peers) in &census.routes {
             all.listed.extend(peers.iter().map(|peer| peer.name.clone()));
             let cluster = census.servers.get(by).and_then(|server| server.cluster.clone());
@@ -71,8 +72,16 @@ impl Attendance {
             for peer in peers {
                 all.clusters.entry(peer.name.clone()).or_insert_with(|| cluster.clone());
             }
+            // Routes have no `remote_name` before 2.9.16, so a peer that did not answer may be any member.
+            if peers
+                .iter()
+                .any(|peer| peer.name == peer.id && !census.servers.contains_key(&peer.id))
+            {
+                with_unnamed.insert(cluster.clone());
+            }
             all.told.insert(cluster);
         }
+        all.told.retain(|cluster| !with_unnamed.contains(cluster));
         for server in &census.expected.servers {
             let cluster = server.cluster.clone().unwrap_or_else(|| server.name.clone());
             all.clusters.entry(server.name.clone()).or_insert(cluster);

@@ -76,13 +76,14 @@ impl RowCheck for StreamConfigurationChanged {
         }
         // All replicas have the same configuration, so any of them can tell it.
         let row = seen.any_row()?;
-        let now = Config { identity: Identity::of(&row)?, values: values(&row) };
+        let now = Config { identity: Identity::of(&row).ok(), values: values(&row) };
         let (before, now) = (past.take(), past.insert(now));
         let before = before.ok_or(Reason::FirstEpoch)?;
         let changed: Vec<Change<'_>> = before.changes(now).collect();
-        let recreated = !before.identity.is_same(&now.identity);
+        let identities = before.identity.as_ref().zip(now.identity.as_ref());
+        let recreated = identities.is_some_and(|(before, now)| !before.is_same(now));
         if changed.is_empty() && !recreated {
-            return Ok(Outcome::Ok);
+            return identities.map(|_| Outcome::Ok).ok_or(Reason::FieldUnseen.into());
         }
         let names: Vec<String> =
             changed.iter().map(|(column, _, _)| column.name.to_lowercase()).collect();
@@ -113,7 +114,8 @@ impl RowCheck for StreamConfigurationChanged {
 /// The configuration of a stream, in the order of the columns.
 #[derive(Debug, PartialEq)]
 struct Config {
-    identity: Identity,
+    /// Servers before 2.9.7 do not tell it.
+    identity: Option<Identity>,
     values: Vec<Cell>,
 }
 

@@ -45,10 +45,14 @@ impl RowCheck for HighHaAssets {
         }
         // The meta group is counted in the field and not in the limit.
         let assets = server.get(server::HA_ASSETS)?.saturating_sub(1);
-        let most = server.get(server::MAX_HA_ASSETS)?;
+        let is_many = assets >= at.settings.count(&ASSETS);
+        let most = match server.get(server::MAX_HA_ASSETS) {
+            Err(_) if is_many => 0,
+            most => most?,
+        };
         let limit = i64::try_from(most).unwrap_or(i64::MAX);
         let near = Level::of(assets, limit).is_reached(at.settings.count(&SHARE), open);
-        if near != Some(true) && assets < at.settings.count(&ASSETS) {
+        if near != Some(true) && !is_many {
             return Ok(Outcome::Ok);
         }
         let step = Phrase::from("place new streams on other servers than ").subject();

@@ -10,7 +10,7 @@ use crate::kit::{
 };
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb, millis_between};
+use crate::verdict::{Claim, Judging, Phrase, Suspicion, Verb, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "CONN_001",
@@ -61,7 +61,16 @@ impl RowCheck for HighClientRtt {
         let (rtt, young) = (at.settings.count(&RTT), at.settings.millis(&YOUNG));
         let is_settled = |trip: &Trip| trip.1 >= young;
         let is_slow = |trip: &Trip| is_settled(trip) && trip.0 >= rtt;
-        let trips = Measured::of(server.clients()?, trip)?;
+        // The share of an incomplete list says nothing about the rest: it may be sorted by RTT.
+        let suspect = || {
+            let trips = Measured::of(server.some_clients(), trip).ok()?;
+            let slow = trips.share(is_settled, is_slow);
+            let what = format!("an RTT of {rtt} ms or more on {slow} listed clients");
+            let proof = "save `/connz?subs=true&limit=100000`, or record with `--profile full`, to list all clients";
+            slow.reaches(&LEAST, &SHARE, at).then(|| Suspicion::new(Verb::HAVE, what, proof))
+        };
+        let trips =
+            Measured::of(server.clients().map_err(|hidden| hidden.suspecting(suspect()))?, trip)?;
         let slow = trips.share(is_settled, is_slow);
         if !slow.reaches(&LEAST, &SHARE, at) {
             return Ok(Outcome::Ok);

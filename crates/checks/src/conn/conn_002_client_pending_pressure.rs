@@ -48,11 +48,16 @@ impl RowCheck for ClientPendingPressure {
 
     fn judge(server: &Seen<'_, Server>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
         let (before, least) = (std::mem::take(past), at.settings.count(&PENDING).max(1));
-        let behind = Measured::of(server.clients()?, |client| {
+        // One listed client proves a finding, but only a complete list rules one out.
+        let (clients, otherwise) = match server.clients() {
+            Ok(clients) => (clients, Ok(Outcome::Ok)),
+            Err(hidden) => (server.some_clients(), Err(hidden)),
+        };
+        let behind = Measured::of(clients, |client| {
             let (pending, id) = (client.get(open::PENDING)?, client.get(open::ID)?);
             Ok((pending >= least).then_some((pending, id)))
         })?;
-        let Some((most, _)) = behind.values().max() else { return Ok(Outcome::Ok) };
+        let Some((most, _)) = behind.values().max() else { return otherwise };
         *past = behind.values().map(|(_, id)| id).collect();
         let (limit, stays) = (server.get(server::MAX_PENDING).ok(), !before.is_disjoint(past));
         let (kind, severity) = match limit {

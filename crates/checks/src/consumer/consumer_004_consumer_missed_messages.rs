@@ -6,7 +6,7 @@ use nats_hindsight_model::rows::tables::{
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
-use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, idle_ms, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
@@ -120,11 +120,10 @@ fn missed_messages(missed: u64, seen: &Seen<'_, Consumer>) -> Bad {
 
 /// Whether somebody reads from a consumer, or did so a while ago.
 fn is_in_use(row: &Row<'_, Consumer>, at: &Judging<'_>) -> Result<bool, Hidden> {
-    let last = row.get(consumer::DELIVERED_AT).ok().zip(row.get(consumer::NOW).ok());
-    let recent = |(last, now)| millis_between(last, now) < at.settings.millis(&IN_USE);
+    let recent = |idle| idle < at.settings.millis(&IN_USE);
     Ok(row.get(consumer::WAITING)? > 0
         || row.get(consumer::PUSH_BOUND)?
-        || last.is_some_and(recent))
+        || idle_ms(row).is_some_and(recent))
 }
 
 /// How far a consumer was.

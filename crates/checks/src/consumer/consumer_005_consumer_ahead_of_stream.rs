@@ -1,12 +1,12 @@
 //! `CONSUMER_005`: a consumer stands behind the end of its stream.
 
-use nats_hindsight_model::rows::tables::{Consumer, Stream, consumer, stream};
+use nats_hindsight_model::rows::tables::{Consumer, Stream, consumer, jetstream, stream};
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
-use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, idle_ms, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb, millis_between};
+use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_005",
@@ -34,6 +34,7 @@ impl RowCheck for ConsumerAheadOfStream {
         consumer::DELIVERED_SEQ.declared(),
         consumer::DELIVERED_AT.declared(),
         consumer::NOW.declared(),
+        jetstream::NOW.declared(),
         stream::LAST_SEQ.declared(),
         stream::MESSAGES.declared(),
     ];
@@ -71,8 +72,7 @@ impl RowCheck for ConsumerAheadOfStream {
 }
 
 fn is_delivering(row: &Row<'_, Consumer>) -> bool {
-    let last = row.get(consumer::DELIVERED_AT).ok().zip(row.get(consumer::NOW).ok());
-    last.is_some_and(|(last, now)| millis_between(last, now) < TRAFFIC_MS)
+    idle_ms(row).is_some_and(|idle| idle < TRAFFIC_MS)
 }
 
 fn is_empty(stream: &Row<'_, Stream>) -> Result<bool, Hidden> {

@@ -1,13 +1,14 @@
 //! `HINT_012`: messages and clients wait for each other, and a consumer delivers nothing.
 
 use jiff::Timestamp;
-use nats_hindsight_model::rows::tables::{Consumer, consumer};
+use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
 use nats_hindsight_model::rows::{Declared, Row};
 use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen, is_idle, scan,
+    Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen, consumer_clock,
+    is_idle, scan,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -30,6 +31,12 @@ static STUCK_FOR: Threshold =
 
 /// Number of the columns that are evidence. The others are read only for a single epoch.
 const CITED: usize = 11;
+
+/// A single epoch mentions a backlog of this size if no client has read from it for [`UNATTENDED_MS`].
+const LARGE_BACKLOG: u64 = 10_000;
+
+/// Pull clients have no request waiting between two fetches, so a short pause means nothing.
+const UNATTENDED_MS: i64 = 600_000;
 
 struct ConsumerStuck;
 
@@ -58,8 +65,10 @@ impl RowCheck for ConsumerStuck {
         consumer::RATE_LIMIT.declared(),
         consumer::REPLAY.declared(),
         consumer::PRIORITY.declared(),
+        consumer::CREATED.declared(),
         consumer::DELIVERED_AT.declared(),
         consumer::NOW.declared(),
+        jetstream::NOW.declared(),
     ];
 
     fn judge(seen: &Seen<'_, Consumer>, past: &mut Option<Place>, at: &Judging<'_>) -> Judged {
@@ -76,7 +85,7 @@ impl RowCheck for ConsumerStuck {
             could_deliver(&row).map_err(|hidden| hidden.suspecting(may_be_stuck(&row, at)))?;
         let still_since = could_deliver.then_some(since);
         *past = Some(Place { leader, delivered, still_since, at: at.context.time });
-        let Some(since) = still_since else { return Ok(Outcome::Ok) };
+        let Some(since) = still_since else { return not_stuck(seen, &row, at) };
         let still_ms = millis_between(since, at.context.time);
         let unproven =
             |reason: Reason| Err(Hidden::from(reason).suspecting(may_be_stuck(&row, at)));
@@ -94,6 +103,31 @@ impl RowCheck for ConsumerStuck {
             .columns(Self::COLUMNS[..CITED].to_vec())
             .into()
     }
+}
+
+/// Judges a consumer that has nothing to deliver, or no client to deliver it to.
+fn not_stuck(seen: &Seen<'_, Consumer>, row: &Row<'_, Consumer>, at: &Judging<'_>) -> Judged {
+    let pending = row.get(consumer::PENDING)?;
+    if pending == 0 || row.get(consumer::WAITING)? > 0 || seen.reported(consumer::PUSH_BOUND)? {
+        return Ok(Outcome::Ok);
+    }
+    let is_backlog = at.context.previous.is_none() && pending >= LARGE_BACKLOG;
+    if is_backlog && is_unattended(row) && !row.get(consumer::PAUSED).unwrap_or_default() {
+        let what =
+            format!("{pending} unprocessed messages, no waiting client and no recent delivery");
+        let suspicion = Suspicion::new(Verb::HAVE, what, SECOND_LOOK);
+        return Err(Hidden::from(Reason::FirstEpoch).suspecting(suspicion));
+    }
+    Ok(Outcome::Ok)
+}
+
+/// Whether a consumer has gone without a delivery for long, or for all of a long life.
+fn is_unattended(row: &Row<'_, Consumer>) -> bool {
+    let age_ms =
+        || Some(millis_between(row.get(consumer::CREATED).ok()?, consumer_clock(row).ok()?));
+    let never_delivered = row.get(consumer::DELIVERED).is_ok_and(|delivered| delivered == 0);
+    is_idle(row, UNATTENDED_MS)
+        || (never_delivered && age_ms().is_some_and(|age| age >= UNATTENDED_MS))
 }
 
 /// What one epoch shows of a consumer that is stuck: its last delivery is old, although messages and clients wait.

@@ -4,11 +4,11 @@
 use std::marker::PhantomData;
 
 use jiff::Timestamp;
-use nats_hindsight_model::rows::tables::{Consumer, consumer};
+use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
 use nats_hindsight_model::rows::{Column, Declared, Row};
 
 use crate::kit::monitor::{Key, Watch};
-use crate::kit::{Bad, Hidden, Judged, Outcome, Seen};
+use crate::kit::{Bad, Hidden, Judged, Outcome, Seen, consumer_clock};
 use crate::report::Severity;
 use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
 use crate::words::no_less_than;
@@ -77,6 +77,7 @@ impl<E: Event> Watch for Longest<E> {
     const COLUMNS: &'static [&'static Declared] = &[
         E::AT.declared(),
         consumer::NOW.declared(),
+        jetstream::NOW.declared(),
         consumer::CREATED.declared(),
         consumer::LEADER.declared(),
         consumer::LEADER_SINCE.declared(),
@@ -95,7 +96,7 @@ impl<E: Event> Watch for Longest<E> {
     ) -> Judged {
         let (row, limit_ms) =
             (seen.row()?, i64::try_from(limit_ns / 1_000_000).unwrap_or(i64::MAX));
-        let now = row.get(consumer::NOW)?;
+        let now = consumer_clock(&row)?;
         let counts = [consumer::DELIVERED, consumer::ACKED, consumer::ACK_PENDING];
         let [delivered, acked, waiting] = counts.map(|column| row.get(column));
         let counts = [delivered?, acked?, waiting?];

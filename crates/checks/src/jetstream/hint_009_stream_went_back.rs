@@ -5,9 +5,9 @@ use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
 use crate::jetstream::origin::has_foreign_sequence;
-use crate::kit::{Bad, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Hidden, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_009",
@@ -22,8 +22,8 @@ pub(super) static CHECK: Check = Check {
 
 struct StreamWentBack;
 
-/// The highest last sequence of a stream, and which stream it was.
-type Highest = Option<(Identity, u64)>;
+/// The highest last sequence of a stream, and which stream it was. Servers before 2.9.7 do not tell that.
+type Highest = Option<(Option<Identity>, u64)>;
 
 impl RowCheck for StreamWentBack {
     type Table = Stream;
@@ -42,10 +42,25 @@ impl RowCheck for StreamWentBack {
         if has_foreign_sequence(&stream.row()?)? {
             return Ok(Outcome::NotApplicable);
         }
-        let (identity, last) = (Identity::of(&stream.row()?)?, stream.get(stream::LAST_SEQ)?);
+        let (identity, last) = (Identity::of(&stream.row()?).ok(), stream.get(stream::LAST_SEQ)?);
         let is_first = highest.is_none();
         // Another stream of the same name begins at 0.
-        let before = highest.take().filter(|(of, _)| of.is_same(&identity));
+        let is_same = |of: &Option<Identity>| {
+            of.as_ref().zip(identity.as_ref()).map(|(of, now)| of.is_same(now))
+        };
+        let before = highest.take().filter(|(of, _)| is_same(of) != Some(false));
+        if let Some((_, before)) =
+            before.as_ref().filter(|(of, seq)| *seq > last && is_same(of).is_none())
+        {
+            let what = format!("gone back from sequence {before} to {last}");
+            let proof = "`nats stream info` shows when it was created, and so whether it was recreated or lost messages";
+            *highest = Some((identity, last));
+            return Err(Hidden::from(Reason::FieldUnseen).suspecting(Suspicion::new(
+                Verb::HAVE,
+                what,
+                proof,
+            )));
+        }
         let before = before.map(|(_, before)| before);
         *highest = Some((identity, before.unwrap_or(0).max(last)));
         let Some(before) = before.filter(|before| *before > last) else {

@@ -57,8 +57,8 @@ impl RowCheck for MirrorNotFollowing {
         };
         let now = (row.get(stream::LAST_SEQ)?, missing(&origin, &row)?);
         let before = place.replace(now);
-        let is_older = row.get(stream::LAST_TS)? < origin.get(stream::CREATED)?;
-        let is_ahead = now.0 > origin.get(stream::LAST_SEQ)? && is_older;
+        let is_ahead = now.0 > origin.get(stream::LAST_SEQ)?
+            && row.get(stream::LAST_TS)? < origin.get(stream::CREATED)?;
         if is_ahead || has_foreign_sequence(&row)? {
             return another_source(&origin);
         }

@@ -33,9 +33,13 @@ impl RowCheck for HighSubjectCardinality {
         &[stream::SUBJECT_COUNT.declared(), stream::MESSAGES.declared()];
 
     fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
-        let (subjects, messages) =
-            (stream.get(stream::SUBJECT_COUNT)?, stream.get(stream::MESSAGES)?);
-        if subjects < at.settings.count(&SUBJECTS) {
+        let (messages, many) = (stream.get(stream::MESSAGES)?, at.settings.count(&SUBJECTS));
+        let subjects = match stream.reported(stream::SUBJECT_COUNT) {
+            // A stream cannot have more subjects than messages.
+            Err(_) if messages < many => return Ok(Outcome::Ok),
+            subjects => subjects?,
+        };
+        if subjects < many {
             return Ok(Outcome::Ok);
         }
         let step = Phrase::from("look for ids or times in the subjects of ").subject();

@@ -47,7 +47,7 @@ impl RowCheck for ApiPendingHigh {
         let row = server.jetstream()?;
         let statsz = server.statsz().and_then(|row| row.get(server::JS_API_INFLIGHT).ok());
         let mut told = [
-            server.get(server::JS_API_INFLIGHT)?,
+            server.reported(server::JS_API_INFLIGHT)?,
             row.get(jetstream::API_INFLIGHT)?,
             statsz.unwrap_or(0),
         ];

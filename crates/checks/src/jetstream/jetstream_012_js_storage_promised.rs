@@ -4,7 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, Level, ON_SERVERS, Open, RowCheck, Seen, scan};
+use crate::kit::{Bad, Judged, Level, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Judging, Phrase, Verb};
@@ -43,8 +43,9 @@ impl RowCheck for JsStoragePromised {
         // Placement counts whichever is more.
         let used = Level::of_jetstream(server, server::JS_STORAGE, server::JS_MAX_STORAGE)?;
         let promised =
-            Level::of_jetstream(server, server::JS_RESERVED_STORAGE, server::JS_MAX_STORAGE)?;
-        used.or_higher(promised).judge(&CRITICAL, open, at, |level| {
+            Level::of_jetstream(server, server::JS_RESERVED_STORAGE, server::JS_MAX_STORAGE);
+        let level = promised.as_ref().map_or(used, |promised| used.or_higher(*promised));
+        let judged = level.judge(&CRITICAL, open, at, |level| {
             let step = Phrase::from("lower max_bytes of streams on ")
                 .subject()
                 .text(", or raise its max_file");
@@ -54,6 +55,8 @@ impl RowCheck for JsStoragePromised {
                 .explained_by("JETSTREAM_016", own.clone())
                 .explained_by("JETSTREAM_007", own);
             Bad::new(Severity::Warning, claim, level.in_words("bytes"))
-        })
+        });
+        // Without the reservations, usage alone can prove a finding but cannot rule one out.
+        if matches!(judged, Ok(Outcome::Ok)) { promised.and(judged) } else { judged }
     }
 }

@@ -51,6 +51,9 @@ impl RowCheck for SubjectCountImpossible {
                 .facts(stream.facts_of(server, Self::COLUMNS))
                 .into();
         }
+        if stream.predates(stream::SUBJECT_COUNT.declared()) {
+            stream.reported(stream::SUBJECT_COUNT)?;
+        }
         missing.map_or(Ok(Outcome::Ok), Err)
     }
 }

@@ -1,15 +1,15 @@
 //! `JETSTREAM_015`: a mirror or a stream with sources hears nothing from its origin.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::Stream;
+use nats_hindsight_model::rows::tables::{JetStream, Stream, jetstream, stream};
 use serde_json::Value;
 
 use crate::check::Check;
 use crate::jetstream::origin::{self, Known, Origin};
-use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_015",
@@ -29,6 +29,9 @@ static SILENT: Threshold = Threshold::seconds(
     "a mirror or source that heard nothing for so long is a finding",
 );
 
+/// A new stream or leader has reached its origins after this time.
+const CONNECTS_MS: i64 = 10_000;
+
 struct MirrorSilent;
 
 impl RowCheck for MirrorSilent {
@@ -38,8 +41,34 @@ impl RowCheck for MirrorSilent {
 
     fn judge(stream: &Seen<'_, Stream>, known: &mut Known, at: &Judging<'_>) -> Judged {
         let limit_ns = u64::try_from(at.settings.millis(&SILENT)).unwrap_or(0) * 1_000_000;
-        silent(stream, known, (limit_ns, Severity::Warning))
+        match silent(stream, known, (limit_ns, Severity::Warning)) {
+            Ok(Outcome::Ok) if at.context.previous.is_none() => match unreachable(stream, known) {
+                Some(suspicion) => Err(Hidden::from(Reason::FirstEpoch).suspecting(suspicion)),
+                None => Ok(Outcome::Ok),
+            },
+            judged => judged.map_err(|hidden| hidden.suspecting(unreachable(stream, known))),
+        }
     }
+}
+
+/// An origin with an error, or one that was never seen, although the input does not show that this lasts.
+fn unreachable(stream: &Seen<'_, Stream>, known: &mut Known) -> Option<Suspicion> {
+    let row = stream.row().ok()?;
+    let began = row.get(stream::LEADER_SINCE).or_else(|_| row.get(stream::CREATED)).ok();
+    let now = row.above::<JetStream>().get(jetstream::NOW).ok();
+    let is_new = began
+        .zip(now)
+        .is_some_and(|(began, now)| (0..CONNECTS_MS).contains(&millis_between(began, now)));
+    let is_suspect =
+        |origin: &Origin| !origin.error.is_empty() || (origin.is_never_seen && !is_new);
+    let origin = Origin::all(stream, known).ok()?.into_iter().find(is_suspect)?;
+    let what = if origin.error.is_empty() {
+        Phrase::from("never seen its origin ").name(&origin.name)
+    } else {
+        Phrase::from("an error from its origin ").name(&origin.name).text(": ").name(&origin.error)
+    };
+    let proof = "run `nats stream info` again in a few minutes, to see whether the origin is still not seen";
+    Some(Suspicion::new(Verb::HAVE, what, proof))
 }
 
 /// Judges whether a stream has heard from all that it copies from within this time.

@@ -24,6 +24,7 @@ pub(super) const COLUMNS: &[&Declared] = &[
     stream::LAST_SEQ.declared(),
     stream::MESSAGES.declared(),
     stream::LEADER_SINCE.declared(),
+    stream::CREATED.declared(),
     source::LAG.declared(),
     source::ACTIVE.declared(),
     source::ERROR.declared(),
@@ -39,6 +40,8 @@ pub(super) struct Origin {
     pub(super) may_have_more: bool,
     /// Nanoseconds since its last word; `None` if there was none and nothing shows since when.
     pub(super) silent_ns: Option<u64>,
+    /// Whether the leader has never heard from it.
+    pub(super) is_never_seen: bool,
     pub(super) error: SmolStr,
     pub(super) facts: Vec<Fact>,
 }
@@ -62,6 +65,7 @@ impl Origin {
             behind: row.get(stream::MIRROR_LAG)?.max(missing),
             may_have_more: !is_seen && copies_all(&row)?,
             silent_ns: silent_ns(&row, row.get(stream::MIRROR_ACTIVE)?),
+            is_never_seen: row.get(stream::MIRROR_ACTIVE)? < 0,
             error: row.get(stream::MIRROR_ERROR)?,
             facts: copy.facts(&row, &columns),
         }])
@@ -74,6 +78,7 @@ impl Origin {
             behind: row.get(source::LAG)?,
             may_have_more: false,
             silent_ns: silent_ns(&row.above(), row.get(source::ACTIVE)?),
+            is_never_seen: row.get(source::ACTIVE)? < 0,
             error: row.get(source::ERROR)?,
             facts: copy.facts(row, &columns),
         })

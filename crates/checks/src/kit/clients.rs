@@ -103,6 +103,18 @@ impl<'a, T: Entity> Seen<'a, T> {
             _ => panic!("a check reads clients and does not declare them"),
         }
     }
+
+    /// The clients that an incomplete list of a server shows, such as the first page of a saved `/connz`.
+    pub(crate) fn some_clients(&self) -> Vec<Client<'a>> {
+        let Some(list) = self.clients.and_then(|lists| lists.list(self.subject())) else {
+            return Vec::new();
+        };
+        list.partial
+            .iter()
+            .flat_map(|rows| rows.iter())
+            .filter_map(|one| list.client(one))
+            .collect()
+    }
 }
 
 /// The clients of all servers in one epoch.
@@ -118,6 +130,8 @@ pub(super) struct List {
     name: SmolStr,
     implied_account: Option<&'static str>,
     pub(super) listed: Result<Arc<[Listed]>, Reason>,
+    /// The clients that are listed, if the list is incomplete.
+    partial: Option<Arc<[Listed]>>,
 }
 
 /// The row of a client.
@@ -142,8 +156,11 @@ impl ClientLists {
     }
 
     fn of_server(&self, seat: &Subject) -> Result<Vec<Client<'_>>, Reason> {
-        let at = self.servers.binary_search_by(|list| list.seat.cmp(seat));
-        Ok(self.servers[at.map_err(|_| Reason::ServerSilent)?].clients()?.collect())
+        Ok(self.list(seat).ok_or(Reason::ServerSilent)?.clients()?.collect())
+    }
+
+    fn list(&self, seat: &Subject) -> Option<&List> {
+        self.servers.get(self.servers.binary_search_by(|list| list.seat.cmp(seat)).ok()?)
     }
 }
 
@@ -195,17 +212,23 @@ fn lists(view: &View<'_>) -> Vec<List> {
             Extent::Nothing => Err(unheard),
         }
     };
-    let answered = census.members().map(|(id, server)| List {
-        seat: seat_of(id, server),
-        name: server.name.clone(),
-        implied_account: view.implied_account(id),
-        listed: listed(id),
+    let answered = census.members().map(|(id, server)| {
+        let listed = listed(id);
+        let is_partial = matches!(listed, Err(Reason::ConnectionsIncomplete));
+        List {
+            seat: seat_of(id, server),
+            name: server.name.clone(),
+            implied_account: view.implied_account(id),
+            partial: rows.0.get(id).filter(|_| is_partial).cloned(),
+            listed,
+        }
     });
     let silent = silent_servers(view, &census).into_iter().map(|seat| List {
         seat,
         name: SmolStr::default(),
         implied_account: None,
         listed: Err(Reason::ServerSilent),
+        partial: None,
     });
     let mut all: Vec<List> = answered.chain(silent).collect();
     // A seat whose old process is missed may have a new one that answers. That one comes first, and counts.

@@ -5,7 +5,10 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::View;
-use nats_hindsight_model::rows::tables::{Consumer, ConsumerPeer, Peer, Stream, consumer, stream};
+use nats_hindsight_model::intake::UNKNOWN_TIME;
+use nats_hindsight_model::rows::tables::{
+    Consumer, ConsumerPeer, JetStream, Peer, Stream, consumer, jetstream, stream,
+};
 use nats_hindsight_model::rows::{Declared, Row};
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
@@ -29,11 +32,24 @@ pub(crate) const ON_CONSUMERS: Check = Check { subject: "consumer, server", ..ON
 /// What proves that a consumer does not move.
 pub(crate) const SECOND_LOOK: &str = "save `nats consumer info --json` twice, a minute apart, to see whether deliveries and acks advance";
 
-/// Whether the last delivery of a consumer is known to be at least so long ago. The check has to declare the columns
-/// `delivered_at` and `now`.
+/// The server's clock when it described a consumer: `ts`, or `now` of JSZ before 2.10. The check has to declare both
+/// columns.
+pub(crate) fn consumer_clock(row: &Row<'_, Consumer>) -> Result<Timestamp, Hidden> {
+    // Input without a time has a placeholder in `now`, which cannot be compared with real timestamps.
+    let of_jsz =
+        || row.above::<JetStream>().get(jetstream::NOW).ok().filter(|now| *now != UNKNOWN_TIME);
+    row.get(consumer::NOW).or_else(|missing| of_jsz().ok_or(missing.into()))
+}
+
+/// Milliseconds since the last delivery, if known. The check has to declare `delivered_at` and the columns of
+/// [`consumer_clock`].
+pub(crate) fn idle_ms(row: &Row<'_, Consumer>) -> Option<i64> {
+    Some(millis_between(row.get(consumer::DELIVERED_AT).ok()?, consumer_clock(row).ok()?))
+}
+
+/// Whether the last delivery of a consumer is known to be at least so long ago.
 pub(crate) fn is_idle(row: &Row<'_, Consumer>, for_ms: i64) -> bool {
-    let last = row.get(consumer::DELIVERED_AT).ok().zip(row.get(consumer::NOW).ok());
-    last.is_some_and(|(last, now)| millis_between(last, now) >= for_ms)
+    idle_ms(row).is_some_and(|idle| idle >= for_ms)
 }
 
 impl<'a> Seen<'a, Consumer> {

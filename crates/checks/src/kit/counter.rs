@@ -13,7 +13,7 @@ pub(crate) static PER_HOUR: Threshold = Threshold::count(
     "no epoch before shows what is new: so many per hour since the start of the process are info",
 );
 
-const HOUR_MS: i64 = 3_600_000;
+pub(crate) const HOUR_MS: i64 = 3_600_000;
 
 /// A counter of a process in the last epoch that had it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -34,6 +34,8 @@ impl Counter {
         match self.0.replace((count, process_start)) {
             None => Err(Reason::FirstEpoch.into()),
             Some((before, start)) if start == process_start => Ok(count.saturating_sub(before)),
+            // A new process never starts earlier, but a start that was derived from an uptime may seem to.
+            Some((before, start)) if process_start < start && count >= before => Ok(count - before),
             Some(_) => Ok(count),
         }
     }
@@ -104,6 +106,13 @@ mod tests {
         assert!(counter.growth(5, old).is_err());
         assert_eq!(counter.growth(7, old).unwrap(), 2);
         assert_eq!(counter.growth(3, new).unwrap(), 3);
+    }
+
+    #[test]
+    fn a_longer_uptime_is_not_a_restart() {
+        let mut counter = Counter::default();
+        assert!(counter.growth(5, Timestamp::UNIX_EPOCH).is_err());
+        assert_eq!(counter.growth(5, Timestamp::MIN).unwrap(), 0);
     }
 
     #[test]

@@ -285,6 +285,20 @@ impl<'a, T: Entity> Seen<'a, T> {
         Ok(self.row()?.get(column)?)
     }
 
+    /// The value in a column whose zero servers omit. It fails if the server is too old to report the field.
+    pub(crate) fn reported<V: Value>(&self, column: Column<T, V>) -> Result<V, Hidden> {
+        let (row, declared) = (self.row()?, column.declared());
+        if *row.cell(declared) == Cell::Absent && self.predates(declared) {
+            return Err(Reason::FieldUnseen.into());
+        }
+        Ok(row.get(column)?)
+    }
+
+    /// Whether the server that speaks for the subject is too old to report a column.
+    pub(crate) fn predates(&self, column: &Declared) -> bool {
+        column.since().is_some() && !column.is_reported_by(self.version().map(SmolStr::as_str))
+    }
+
     /// Another subject of the same epoch.
     pub(crate) fn other(&self, subject: &Subject) -> Option<Seen<'a, T>> {
         let all = &self.entries.all;

@@ -19,7 +19,7 @@ use crate::report::{Severity, Subject};
 use crate::subjects::servers_without;
 use crate::verdict::{Fact, Reason};
 
-/// What all checks on leaf nodes declare.
+/// What all checks on leaf nodes declare. Their columns include `NAME`, `IS_SPOKE` and `IP`.
 pub(crate) const ON_LEAFS: Check = Check {
     code: "",
     slug: "",
@@ -49,7 +49,8 @@ impl Entity for Leaf {
             let accepted =
                 list.below::<Self>().filter(|row| !row.get(leaf::IS_SPOKE).unwrap_or_default());
             for row in accepted {
-                let Ok(name) = row.get(leaf::NAME) else { continue };
+                // Servers before 2.9.15 report no name, so the address stands for it.
+                let Ok(name) = row.get(leaf::NAME).or_else(|_| row.get(leaf::IP)) else { continue };
                 let told = ToldRow { row: row.keep(), server: server.clone(), bare };
                 leafs.entry(name).or_default().push(told);
             }

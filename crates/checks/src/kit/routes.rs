@@ -18,7 +18,7 @@ use super::{Hidden, Judged, Link, ON_CLUSTERS, Outcome, ToldRow, all_answered, j
 use crate::check::{Check, Follow, Scan};
 use crate::report::Subject;
 use crate::subjects::seat_of;
-use crate::verdict::{Judging, Reason};
+use crate::verdict::{Judging, Reason, Suspicion};
 
 /// What all checks on routes declare. Their columns include `route::ID` and `route::REMOTE_ID`.
 pub(crate) const ON_ROUTES: Check =
@@ -31,6 +31,11 @@ pub(crate) trait RouteCheck: 'static {
 
     /// Judges the routes that are listed. If there may be others, only a finding counts.
     fn judge(mesh: &Mesh<'_>, at: &Judging<'_>) -> Judged;
+
+    /// The trouble that the routes show if the cluster cannot be judged.
+    fn suspect(_: &Mesh<'_>, _: &Judging<'_>) -> Option<Suspicion> {
+        None
+    }
 }
 
 /// The scan of a check on routes.
@@ -77,6 +82,18 @@ impl<'a> Mesh<'a> {
         if !pairs.is_empty() {
             for (pair, link) in all().filter_map(pair) {
                 pairs.entry(pair).and_modify(|links| links.push(link));
+            }
+        }
+        pairs
+    }
+
+    /// The routes of this cluster that only one end lists, by pair.
+    pub(crate) fn one_sided(&self) -> BTreeMap<Pair, Vec<Link<'a, Route>>> {
+        let own = self.all.lists.iter().filter(|(id, _)| self.cluster.answered.contains(id));
+        let mut pairs: BTreeMap<Pair, Vec<_>> = BTreeMap::new();
+        for (pair, link) in own.flat_map(routes).filter_map(pair) {
+            if !pair.iter().all(|id| self.lists_routes(id)) {
+                pairs.entry(pair).or_default().push(link);
             }
         }
         pairs
@@ -149,6 +166,7 @@ impl<C: RouteCheck> Follow for Meshes<C> {
         judge_clusters(tracker, &all.census, out, |cluster, at| {
             let mesh = Mesh { cluster, all };
             mesh.if_all_tell(C::judge(&mesh, at))
+                .map_err(|hidden| hidden.suspecting(C::suspect(&mesh, at)))
         });
     }
 }

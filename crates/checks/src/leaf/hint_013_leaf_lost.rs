@@ -66,6 +66,8 @@ struct Leafs {
     unlisted: Reason,
     /// The servers that each leaf node is connected to, as places among the hubs.
     connected: BTreeMap<SmolStr, BTreeSet<usize>>,
+    /// The addresses of leaf nodes without a name, as servers before 2.9.15 list them.
+    unnamed: BTreeSet<SmolStr>,
 }
 
 /// What is remembered of a leaf node.
@@ -84,7 +86,7 @@ impl Follow for LeafLost {
     type Facts = Leafs;
     type State = BTreeMap<SmolStr, Known>;
     const COLUMNS: &'static [&'static Declared] =
-        &[leaf::NAME.declared(), leaf::IS_SPOKE.declared()];
+        &[leaf::NAME.declared(), leaf::IS_SPOKE.declared(), leaf::IP.declared()];
 
     fn observe(view: &View<'_>) -> Leafs {
         let census = view.census();
@@ -95,11 +97,15 @@ impl Follow for LeafLost {
             silent: silent_servers(view, &census),
             unlisted: unheard(view, &Endpoint::LEAFZ),
             connected: BTreeMap::new(),
+            unnamed: BTreeSet::new(),
         };
         for (at, (id, server)) in census.members().enumerate() {
             let list = lists.get(id.as_str());
             let rows = list.into_iter().flat_map(|(_, list)| list.below::<Leaf>());
             for row in rows.filter(|row| !row.get(leaf::IS_SPOKE).unwrap_or_default()) {
+                if row.get(leaf::NAME).is_err() {
+                    leafs.unnamed.extend(row.get(leaf::IP));
+                }
                 // Without a name of its own, a leaf node has another one after each restart.
                 let Some(name) = row.get(leaf::NAME).ok().filter(|name| !is_id(name)) else {
                     continue;
@@ -121,6 +127,14 @@ impl Follow for LeafLost {
         for (name, hubs) in &leafs.connected {
             remember(known, name, hubs, leafs, out.context.time);
             out.ok(Subject::LeafNode { leaf: name.clone() }, []);
+        }
+        // An address may be shared, and may change with each reconnect, so it cannot be followed.
+        for address in &leafs.unnamed {
+            out.unknown(
+                Subject::LeafNode { leaf: address.clone() },
+                Reason::FieldUnseen,
+                Vec::new(),
+            );
         }
         known.retain(|name, one| {
             if leafs.connected.contains_key(name) {

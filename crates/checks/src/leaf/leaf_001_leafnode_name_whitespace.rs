@@ -26,7 +26,7 @@ impl RowCheck for LeafnodeNameWhitespace {
     type Table = Leaf;
     type Past = ();
     const COLUMNS: &'static [&'static Declared] =
-        &[leaf::NAME.declared(), leaf::IS_SPOKE.declared()];
+        &[leaf::NAME.declared(), leaf::IS_SPOKE.declared(), leaf::IP.declared()];
 
     fn judge(node: &Seen<'_, Leaf>, (): &mut (), _: &Judging<'_>) -> Judged {
         let name = node.get(leaf::NAME)?;

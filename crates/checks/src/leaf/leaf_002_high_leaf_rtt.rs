@@ -32,8 +32,12 @@ impl RowCheck for HighLeafRtt {
     type Table = Leaf;
     /// The first round trip that was measured.
     type Past = Option<Duration>;
-    const COLUMNS: &'static [&'static Declared] =
-        &[leaf::NAME.declared(), leaf::IS_SPOKE.declared(), leaf::RTT.declared()];
+    const COLUMNS: &'static [&'static Declared] = &[
+        leaf::NAME.declared(),
+        leaf::IS_SPOKE.declared(),
+        leaf::IP.declared(),
+        leaf::RTT.declared(),
+    ];
 
     fn judge(node: &Seen<'_, Leaf>, first: &mut Option<Duration>, at: &Judging<'_>) -> Judged {
         // One busy connection is no distance, so the shortest round trip counts.

@@ -32,8 +32,12 @@ struct LeafnodeSubscriptionCountHigh;
 impl RowCheck for LeafnodeSubscriptionCountHigh {
     type Table = Leaf;
     type Past = ();
-    const COLUMNS: &'static [&'static Declared] =
-        &[leaf::NAME.declared(), leaf::IS_SPOKE.declared(), leaf::SUBSCRIPTIONS.declared()];
+    const COLUMNS: &'static [&'static Declared] = &[
+        leaf::NAME.declared(),
+        leaf::IS_SPOKE.declared(),
+        leaf::IP.declared(),
+        leaf::SUBSCRIPTIONS.declared(),
+    ];
 
     fn judge(node: &Seen<'_, Leaf>, (): &mut (), at: &Judging<'_>) -> Judged {
         let most = node.of_each(leaf::SUBSCRIPTIONS)?.into_iter().max_by_key(|told| told.value);

@@ -56,7 +56,12 @@ impl RowCheck for InactiveStream {
         let whole: Row<'_, JetStream> = row.above();
         let now = whole.get(jetstream::NOW)?;
         // A stream that was never written to tells the year 1.
-        let last = row.get(stream::LAST_TS)?.max(row.get(stream::CREATED)?);
+        let written = row.get(stream::LAST_TS)?;
+        let last = match row.get(stream::CREATED) {
+            // Servers before 2.9.7 do not report `created`.
+            Err(_) if written > Timestamp::UNIX_EPOCH => written,
+            created => written.max(created?),
+        };
         let idle_ms = millis_between(last, now);
         let is_read = reads.moved_within(&row, now, limit);
         if idle_ms < limit || is_read == Some(true) {

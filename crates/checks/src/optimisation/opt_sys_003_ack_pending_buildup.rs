@@ -1,7 +1,7 @@
 //! `OPT_SYS_003`: clients have nearly as many messages as they may, and acknowledge them slowly or not at all.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Consumer, consumer};
+use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
 
 use crate::check::Check;
 use crate::kit::{
@@ -49,6 +49,7 @@ impl RowCheck for AckPendingBuildup {
         consumer::ACKED.declared(),
         consumer::DELIVERED_AT.declared(),
         consumer::NOW.declared(),
+        jetstream::NOW.declared(),
     ];
     const TOLD_BY: &'static [&'static str] = &["CONSUMER_006"];
 

@@ -45,16 +45,22 @@ impl RowCheck for HighCpuUsage {
     const OR_STATSZ: bool = true;
 
     fn judge(server: &Seen<'_, Server>, past: &mut Load, at: &Judging<'_>) -> Judged {
-        let processors = server.get(server::PROCESSORS)?;
+        let allowed = server.get(server::PROCESSORS);
+        let processors = allowed.clone().or_else(|_| server.get(server::CORES))?;
         // One second of load is a spike as often as not, so the smallest value counts.
         let cpu = server.get(server::CPU)?;
         let second = server.statsz().and_then(|row| row.get(server::CPU).ok());
         let cpu = second.map_or(cpu, |second| second.min(cpu));
         let (count, start) = (server.get(server::TOTAL_CONNECTIONS), server.get(server::START));
-        let new = past.connections.growth(count?, start?);
+        let new = count.and_then(|count| past.connections.growth(count, start?));
         let percent = cpu / processors.max(1) as f64;
         let lasts = past.open.0;
-        if !past.open.reaches(percent, at.settings.count(&SHARE)) {
+        let share = at.settings.count(&SHARE);
+        if !past.open.reaches(percent, share) {
+            // `gomaxprocs` may be as low as 1. Servers that predate the field are judged by their cores.
+            if cpu >= share as f64 && !server.predates(server::PROCESSORS.declared()) {
+                allowed?;
+            }
             return Ok(Outcome::Ok);
         }
         let severity = if lasts { Severity::Warning } else { Severity::Info };

@@ -1,17 +1,19 @@
 //! `SERVER_004`: a server cut off clients or links that read too slowly.
 
+use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::connection::closed;
 use nats_hindsight_model::rows::tables::{Server, server};
-use nats_hindsight_model::rows::{Column, Declared};
+use nats_hindsight_model::rows::{Cell, Column, Declared};
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, Counter, Ended, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, Trouble, scan,
+    Bad, Counter, Ended, HOUR_MS, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen,
+    Trouble, scan,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::subjects::account;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Suspicion, Verb, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_004",
@@ -26,6 +28,11 @@ pub(super) static CHECK: Check = Check {
 };
 
 static NEW: Threshold = Threshold::count("new", 1, "new events that make a finding");
+
+/// A single reply mentions this many slow consumers, unless that is less than one per day of uptime.
+const MANY: u64 = 10;
+
+const DAY_MS: i64 = 24 * HOUR_MS;
 
 struct SlowConsumers;
 
@@ -61,22 +68,49 @@ impl RowCheck for SlowConsumers {
     fn judge(server: &Seen<'_, Server>, past: &mut Slow, at: &Judging<'_>) -> Judged {
         let start = server.get(server::START)?;
         let links = [server::SLOW_ROUTES, server::SLOW_GATEWAYS, server::SLOW_LEAFS];
-        let links = server.sum(&links)?;
-        let new_links = past.links.growth(links, start);
+        // Servers before 2.10 and the text of the `nats` tool have only the total.
+        let is_split =
+            matches!(server.row()?.cell(server::SLOW_CLIENTS.declared()), Cell::Unsigned(_));
+        let links = server.sum(&links).ok();
+        let new_links = links.map(|links| past.links.growth(links, start));
         let count = server.get(server::SLOW_CONSUMERS)?;
         let trouble = past.all.trouble(count, start, at.settings.count(&NEW), at);
-        let lasts = std::mem::replace(&mut past.had_links, matches!(new_links, Ok(1..)));
+        let lasts = std::mem::replace(&mut past.had_links, matches!(new_links, Some(Ok(1..))));
         let (ended, before) = (server.ended("Slow Consumer", at), std::mem::take(&mut past.who));
         // A client that is cut off counts again ten seconds later.
         let who = if ended.number() > 0 { ended } else { before };
+        let trouble = trouble.map_err(|hidden| hidden.suspecting(since_start(count, start, at)));
         let Some(trouble) = trouble? else { return Ok(Outcome::Ok) };
-        let bad = match new_links.unwrap_or(links) {
-            0 => of_clients(trouble, &who),
-            _ => of_links(server, trouble, lasts),
+        let bad = match new_links.and_then(Result::ok).or(links) {
+            Some(1..) => of_links(server, trouble, lasts),
+            _ if is_split || who.number() > 0 => of_clients(trouble, &who),
+            _ => of_any(trouble),
         };
         past.who = who;
         trouble.count_in(bad).into()
     }
+}
+
+/// What a single reply shows: slow consumers that are certainly recent, or many of them.
+fn since_start(count: u64, start: Timestamp, at: &Judging<'_>) -> Option<Suspicion> {
+    let uptime_ms = millis_between(start, at.context.time);
+    let days = u64::try_from(uptime_ms / DAY_MS).unwrap_or(0);
+    let is_notable = uptime_ms < HOUR_MS || count >= MANY.max(days);
+    let what = if count == 1 { "slow consumer" } else { "slow consumers" };
+    let proof = "save `/varz` twice, a few minutes apart, to see whether `slow_consumers` grows; \
+                 `/connz?state=closed` shows which clients were disconnected";
+    (at.context.previous.is_none() && is_notable)
+        .then(|| Suspicion::new(Verb::HAVE, format!("had {count} {what} since startup"), proof))
+}
+
+/// Neither the counters nor the closed connections show whether these were clients or links.
+fn of_any(trouble: Trouble) -> Bad {
+    let step = Phrase::from("look in the log of ").subject().text(" for Slow Consumer");
+    let claim = Claim::new(Verb::HAVE, "slow consumers", step).detail(trouble.in_words());
+    let summary =
+        "clients or links to other servers read too slowly; the input does not show which";
+    let columns = vec![server::SLOW_CONSUMERS.declared()];
+    Bad::new(Severity::Warning, claim, summary).kind("unspecified").columns(columns)
 }
 
 /// Links stay up if anything was written. Everything behind them waited.

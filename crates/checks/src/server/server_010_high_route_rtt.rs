@@ -14,7 +14,8 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, Link, Mesh, ON_ROUTES, Outcome, Pair, RouteCheck, scan_routes};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Suspicion, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_010",
@@ -36,6 +37,12 @@ static RTT: Threshold = Threshold::millis(
 
 struct HighRouteRtt;
 
+/// Multiple of `rtt` that one end alone has to show, because a busy moment can inflate a single measurement.
+const ONE_SIDED: u64 = 5;
+
+/// Pending bytes from which a single reply mentions a route.
+const BACKED_UP: u64 = 8 << 20;
+
 /// Most pairs that are listed.
 const LISTED: usize = 50;
 
@@ -43,8 +50,13 @@ const LISTED: usize = 50;
 type Way<'a> = (Pair, Duration, Link<'a, Route>);
 
 impl RouteCheck for HighRouteRtt {
-    const COLUMNS: &'static [&'static Declared] =
-        &[route::ID.declared(), route::REMOTE_ID.declared(), route::RTT.declared()];
+    const COLUMNS: &'static [&'static Declared] = &[
+        route::ID.declared(),
+        route::REMOTE_ID.declared(),
+        route::RTT.declared(),
+        route::PENDING.declared(),
+        route::REMOTE_NAME.declared(),
+    ];
 
     fn judge(mesh: &Mesh<'_>, at: &Judging<'_>) -> Judged {
         let long = Duration::from_millis(at.settings.count(&RTT).max(1));
@@ -64,6 +76,29 @@ impl RouteCheck for HighRouteRtt {
         }
         mesh.routes_of_system().try_for_each(|link| link.get(route::RTT).map(drop))?;
         Ok(Outcome::Ok)
+    }
+
+    fn suspect(mesh: &Mesh<'_>, at: &Judging<'_>) -> Option<Suspicion> {
+        // In a recording, the missing end is a lost server, which has its own finding.
+        if at.context.previous.is_some() {
+            return None;
+        }
+        let long = Duration::from_millis(at.settings.count(&RTT).max(1).saturating_mul(ONE_SIDED));
+        mesh.one_sided().values().find_map(|links| {
+            let pending = links.iter().filter_map(|link| link.get(route::PENDING).ok()).max();
+            let rtt = links.iter().filter_map(|link| link.rtt(route::RTT)).min();
+            let what = match (pending, rtt) {
+                (Some(pending @ BACKED_UP..), _) => format!("{} pending", words::bytes(pending)),
+                (_, Some(rtt)) if rtt >= long => format!("an RTT of {} ms", rtt.as_millis()),
+                _ => return None,
+            };
+            let link = links.first()?;
+            let remote =
+                link.get(route::REMOTE_NAME).or_else(|_| link.get(route::REMOTE_ID)).ok()?;
+            let what = Phrase::from(format!("{what} on the route to ")).name(&remote);
+            let proof = "save `/routez` and `/varz` of every server twice, a minute apart";
+            Some(Suspicion::new(Verb::HAVE, what, proof))
+        })
     }
 }
 

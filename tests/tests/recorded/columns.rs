@@ -145,13 +145,13 @@ fn every_column_is_in_the_replies_of_every_release_that_has_it() {
 
 /// Columns that only add to what a check says: without them it judges all the same. `CHANGE_004`
 /// compares the settings that there are.
-const ADDED: [(&str, &[&str]); 35] = [
+const ADDED: [(&str, &[&str]); 37] = [
     ("CHANGE_001", &["CONFIG_DIGEST"]),
     ("CHANGE_004", &["RAFT_GROUP"]),
     ("CONSUMER_001", &["LEADER_SINCE"]),
     ("CONSUMER_002", &["LEADER_SINCE"]),
     ("CONSUMER_003", &["LEADER_SINCE"]),
-    ("HINT_009", &["RAFT_GROUP", "REPLICAS", "STORAGE"]),
+    ("HINT_009", &["CREATED", "RAFT_GROUP", "REPLICAS", "STORAGE"]),
     // Those of a consumer that is ahead.
     ("CONSUMER_005", &["DELIVERED", "DELIVERED_AT", "NOW", "MESSAGES"]),
     ("HINT_005", &["LEADER_SINCE", "REPLICAS"]),
@@ -160,7 +160,11 @@ const ADDED: [(&str, &[&str]); 35] = [
     ("JETSTREAM_008", &["LEADER_SINCE", "REPLICAS"]),
     // There is no error in the recording.
     ("SERVER_001", &["KIND", "TEXT"]),
-    ("SERVER_003", &["CORES"]),
+    // An idle server is `ok` with any number of processors.
+    ("SERVER_003", &["CORES", "PROCESSORS", "START", "TOTAL_CONNECTIONS"]),
+    // Those of a consumer with a backlog.
+    ("HINT_012", &["CREATED", "DELIVERED_AT", "NOW", "REPLAY"]),
+    ("OPT_SYS_003", &["DELIVERED_AT", "NOW"]),
     ("SERVER_004", &["IP", "STOP"]),
     ("META_001", META_GROUP),
     ("META_002", &["JS_META_LEADER"]),
@@ -168,16 +172,16 @@ const ADDED: [(&str, &[&str]); 35] = [
     ("META_004", &["META_SNAPSHOT_AT"]),
     ("META_006", META_GROUP),
     ("META_008", &["META_PENDING_CHANGES", "JS_META_PENDING"]),
-    ("OPT_IDLE_002", &["BYTES", "DELIVERED", "DELIVERED_AT", "MESSAGES", "REPLICAS"]),
+    ("OPT_IDLE_002", &["BYTES", "CREATED", "DELIVERED", "DELIVERED_AT", "MESSAGES", "REPLICAS"]),
     ("OPT_SYS_001", &["BYTES", "MAX_MEMORY", "MAX_STORAGE", "REPLICAS", "STORAGE"]),
     // Those of a server whose only account is the system account.
     ("SERVER_007", &["CONFIG_LOADED", "HOST", "START"]),
     ("HINT_017", &["MIGRATING", "NAME"]),
     // Those of a consumer that stands before the first message.
-    ("CONSUMER_004", &["CREATED", "LAST_TS", "MIRROR_TRANSFORMS", "RETENTION"]),
+    ("CONSUMER_004", &["CREATED", "LAST_TS", "MIRROR_TRANSFORMS", "consumers.NOW", "RETENTION"]),
     ("SERVER_008", &["CONFIG_DIGEST", "CONNECTIONS", "MEMORY"]),
-    // The place of a route in its list.
-    ("SERVER_010", &["ID"]),
+    // The place of a route in its list, and what only one end shows.
+    ("SERVER_010", &["ID", "PENDING", "REMOTE_NAME"]),
     ("SERVER_011", &["IP", "STOP"]),
     ("SERVER_014", &["KIND", "TEXT"]),
     ("SERVER_015", &["KIND", "TEXT"]),
@@ -205,7 +209,9 @@ const META_GROUP: &[&str] = &[
 fn only_adds(code: &str, column: &Declared) -> bool {
     let of_check = ADDED.iter().find(|(known, _)| *known == code);
     let is_setting = code == "CHANGE_004" && column.role == Role::Setting;
-    is_setting || of_check.is_some_and(|(_, names)| names.contains(&column.name))
+    let is_listed =
+        |names: &[&str]| names.contains(&column.name) || names.contains(&&*name(column));
+    is_setting || of_check.is_some_and(|(_, names)| is_listed(names))
 }
 
 /// How often each check says `ok`, if it does.

@@ -29,6 +29,7 @@ mod hint_004;
 mod hostile;
 mod manual;
 mod mutations;
+mod old_servers;
 mod overview;
 mod parity;
 mod properties;

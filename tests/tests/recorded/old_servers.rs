@@ -165,7 +165,7 @@ fn a_lone_routez_mentions_a_slow_or_backed_up_route() {
 fn a_lone_connz_proves_a_client_that_is_behind() {
     let behind = |pending: u64| {
         let connz = composed("2-n1/connz", |connz| {
-            connz["connections"][0]["pending_bytes"] = json!(pending)
+            connz["connections"][0]["pending_bytes"] = json!(pending);
         });
         findings(&judge(&[connz])).iter().any(|one| one.starts_with("CONN_002"))
     };

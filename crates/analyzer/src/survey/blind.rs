@@ -118,6 +118,12 @@ fn profile_with(endpoint: &Endpoint) -> String {
 /// How the requests to some endpoints went, in words.
 fn outcomes(epoch: &EpochSurvey, group: &[Endpoint]) -> String {
     let no_request = match (epoch.whole, epoch.interrupted) {
+        (true, false)
+            if epoch.is_saved && epoch.streams.is_some() && group.contains(&Endpoint::JSZ) =>
+        {
+            "only the streams and consumers in the input are judged; no reply"
+        }
+        (true, false) if epoch.is_saved => "no reply",
         (true, false) => "not asked",
         (true, true) => "the collector was interrupted",
         (false, _) => "not asked, or lost with the damage",
@@ -181,6 +187,12 @@ fn cure(epoch: &EpochSurvey, group: &[Endpoint]) -> String {
         return "record with a connection to the account of the services (--account-server or \
                 --account-context)"
             .to_owned();
+    }
+    if epoch.is_saved {
+        return format!(
+            "ask for {} of every server, or record with `hindsight collect`",
+            names.join(" or ")
+        );
     }
     if epoch.pages.is_some() {
         return format!(

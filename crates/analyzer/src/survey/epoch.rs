@@ -66,6 +66,9 @@ pub struct EpochSurvey {
     /// Whether servers were asked, over the system account or over HTTP.
     #[serde(skip)]
     pub(super) asked_servers: bool,
+    /// Whether it is made of saved replies and output of the `nats` tool.
+    #[serde(skip)]
+    pub(super) is_saved: bool,
 }
 
 /// Reads an epoch and surveys it.
@@ -108,6 +111,7 @@ pub(super) fn survey(index: usize, at: &EpochIndex) -> (EpochSurvey, Vec<Problem
         streams,
         requests: requests(&epoch),
         of_services: of_services(&epoch),
+        is_saved: at.is_saved(),
         asked_servers: epoch
             .header
             .connections

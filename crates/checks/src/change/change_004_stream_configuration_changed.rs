@@ -76,6 +76,8 @@ impl RowCheck for StreamConfigurationChanged {
         }
         // All replicas have the same configuration, so any of them can tell it.
         let row = seen.any_row()?;
+        // Without it, the reply has no configuration at all.
+        row.get(stream::REPLICAS)?;
         let now = Config { identity: Identity::of(&row).ok(), values: values(&row) };
         let (before, now) = (past.take(), past.insert(now));
         let before = before.ok_or(Reason::FirstEpoch)?;
@@ -144,8 +146,15 @@ impl Config {
     fn changes<'a>(&'a self, now: &'a Self) -> impl Iterator<Item = Change<'a>> {
         let pairs = settings().zip(self.values.iter().zip(&now.values));
         let pairs = pairs.map(|(column, (old, new))| (column, old, new));
-        pairs.filter(|(_, old, new)| old != new && !(old.is_empty() && new.is_empty()))
+        // An excerpt has `null` for what it does not show.
+        let pairs = pairs.filter(|(_, old, new)| **old != Cell::Other && **new != Cell::Other);
+        pairs.filter(|(_, old, new)| old != new && !(is_unset(old) && is_unset(new)))
     }
+}
+
+/// Servers from 2.10 on write `"compression": "none"`, which the `nats` tool and older servers leave out.
+fn is_unset(cell: &Cell) -> bool {
+    cell.is_empty() || matches!(cell, Cell::Text(text) if text == "none")
 }
 
 /// Whether messages or replicas are lost by the change. No limit is more than any limit.

@@ -72,10 +72,11 @@ impl Attendance {
             for peer in peers {
                 all.clusters.entry(peer.name.clone()).or_insert_with(|| cluster.clone());
             }
-            // Routes have no `remote_name` before 2.9.16, so a peer that did not answer may be any member.
-            if peers
-                .iter()
-                .any(|peer| peer.name == peer.id && !census.servers.contains_key(&peer.id))
+            // Routes have no `remote_name` before 2.9.16, so a server that is known by its id alone may be any member.
+            let is_unnamed =
+                |id: &SmolStr| census.servers.get(id).is_none_or(|server| server.name == *id);
+            if is_unnamed(by)
+                || peers.iter().any(|peer| peer.name == peer.id && is_unnamed(&peer.id))
             {
                 with_unnamed.insert(cluster.clone());
             }
@@ -85,6 +86,14 @@ impl Attendance {
         for server in &census.expected.servers {
             let cluster = server.cluster.clone().unwrap_or_else(|| server.name.clone());
             all.clusters.entry(server.name.clone()).or_insert(cluster);
+        }
+        // Replies of the JetStream API do not make their server a part of the census.
+        for record in view.jsz().iter().filter(|record| record.from_api) {
+            if let Some((name, cluster)) =
+                record.server.name.clone().zip(record.server.cluster.clone())
+            {
+                all.clusters.entry(name).or_insert(cluster);
+            }
         }
         all.note_farewells(&census, &events);
         all.note_members(view, &census);

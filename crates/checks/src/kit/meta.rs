@@ -122,7 +122,8 @@ impl MetaMember {
                 raft: raft.remove(id),
                 leader: row.get(jetstream::META_LEADER).ok().filter(|leader| !leader.is_empty()),
                 size: row.get(jetstream::META_SIZE).unwrap_or(1),
-                needed: row.get(jetstream::META_QUORUM).ok(),
+                // The `nats` tool prints 0 for a server that does not report it.
+                needed: row.get(jetstream::META_QUORUM).ok().filter(|needed| *needed > 0),
                 peers: peers.collect(),
             };
             let domain = row.get(jetstream::DOMAIN).unwrap_or_default();

@@ -44,7 +44,7 @@ pub(crate) const ON_STREAMS: Check = Check {
 impl<'a> Seen<'a, Stream> {
     /// The row of the leader, or of any other server if the leader is not heard.
     pub(crate) fn any_row(&self) -> Result<Row<'a, Stream>, Hidden> {
-        let first = self.context().told.first();
+        let first = self.described().next().or(self.context().told.first());
         self.row().or_else(|hidden| first.map_or(Err(hidden), ToldRow::read))
     }
 
@@ -54,7 +54,11 @@ impl<'a> Seen<'a, Stream> {
     }
 
     fn told_by(&self, name: &str) -> Option<&'a ToldRow> {
-        self.context().told.iter().find(|told| told.server == name)
+        self.described().find(|told| told.server == name)
+    }
+
+    fn described(&self) -> impl Iterator<Item = &'a ToldRow> + use<'a> {
+        self.context().told.iter().filter(|told| is_described(told))
     }
 
     /// Cites the row of the replica on a server.
@@ -67,8 +71,8 @@ impl<'a> Seen<'a, Stream> {
 
     /// The rows of all replicas by their servers, and why one is missing if one is.
     pub(crate) fn replicas(&self) -> (Vec<(&'a SmolStr, Row<'a, Stream>)>, Option<Hidden>) {
-        let Replicas { told, members, .. } = self.context();
-        let rows = told.iter().filter_map(|told| Some((&told.server, told.read().ok()?)));
+        let members = &self.context().members;
+        let rows = self.described().filter_map(|told| Some((&told.server, told.read().ok()?)));
         let missing = members.iter().find(|name| self.told_by(name).is_none());
         (rows.collect(), missing.map(|name| self.attendance().hidden_by(name)))
     }
@@ -261,12 +265,16 @@ fn candidates<'a>(stream: &'a streams::Stream, told: &'a [ToldRow]) -> Vec<Candi
             since: row.map_or(&Cell::Absent, |row| row.cell(stream::LEADER_SINCE.declared())),
         }
     };
-    // The document of a consumer names its stream and says nothing else of it.
-    let is_described = |(replica, told): &(&streams::Replica, &ToldRow)| {
-        let has_state = told.read::<Stream>().is_ok_and(|row| row.get(stream::MESSAGES).is_ok());
-        has_state || replica.leader().is_some() || replica.configured().is_some()
-    };
-    stream.replicas.iter().zip(told).filter(is_described).map(candidate).collect()
+    stream.replicas.iter().zip(told).filter(|(_, told)| is_described(told)).map(candidate).collect()
+}
+
+/// Whether a row describes a replica. The document of a consumer names its stream and says nothing else of it.
+fn is_described(told: &ToldRow) -> bool {
+    told.read::<Stream>().is_ok_and(|row| {
+        row.get(stream::MESSAGES).is_ok()
+            || row.get(stream::REPLICAS).is_ok()
+            || row.text(stream::LEADER).is_some_and(|leader| !leader.is_empty())
+    })
 }
 
 /// Whether a server has joined the Raft group of a stream or consumer. Before 2.10.4 no reply names the group, nor

@@ -113,6 +113,22 @@ fn blanked_ids_and_names_do_not_merge_servers() {
 }
 
 #[test]
+fn an_empty_list_of_closed_connections_is_no_further_round() {
+    let mut files = rounds(|round, server, endpoint| format!("{round}-{server}-{endpoint}"));
+    for round in 0..2 {
+        let open = later(reply(0, "a1", "connections"), round * 10);
+        let mut closed = later(open.clone(), 1);
+        (closed["connections"], closed["num_connections"], closed["total"]) =
+            (json!([]), json!(0), json!(0));
+        files.extend([
+            (format!("{round}-open"), open.to_string()),
+            (format!("{round}-closed"), closed.to_string()),
+        ]);
+    }
+    assert_eq!(only_system(&judge(&files)).epochs.len(), 2);
+}
+
+#[test]
 fn routed_servers_from_before_2_2_are_one_cluster() {
     let old = |(server, version)| {
         let mut varz = reply(0, server, "variables");

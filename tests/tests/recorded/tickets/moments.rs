@@ -91,6 +91,8 @@ fn a_healthy_reply_of_another_moment_hides_no_finding() {
 #[test]
 fn a_field_that_was_cut_off_is_unknown_and_not_zero() {
     let whole = serde_json::to_string_pretty(&over_http("full/server-info.json")[0]).unwrap();
+    let without: Vec<&str> =
+        whole.lines().filter(|line| !line.contains("\"auth_required\"")).collect();
     let elided: Vec<&str> = whole
         .lines()
         .map(|line| if line.contains("\"auth_required\"") { "  ..." } else { line })
@@ -98,5 +100,5 @@ fn a_field_that_was_cut_off_is_unknown_and_not_zero() {
     let verdict = |text: &str| {
         judge(&[("varz", text)]).log.iter().find(|row| row.code == "SERVER_007").unwrap().verdict
     };
-    assert_eq!((verdict(&whole), verdict(&elided.join("\n"))), ("ok", "unknown"));
+    assert_eq!((verdict(&without.join("\n")), verdict(&elided.join("\n"))), ("finding", "unknown"));
 }

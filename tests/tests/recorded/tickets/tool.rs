@@ -88,6 +88,24 @@ fn all_outputs_of_a_moment_are_one_epoch_with_the_findings_of_each() {
 }
 
 #[test]
+fn a_second_output_removes_no_finding() {
+    for (moment, first) in [
+        ("troubled", "consumer-info-ORDERS-billing.txt"),
+        ("troubled", "stream-info-ORDERS.txt"),
+        ("no-leader", "server-report-jetstream.txt"),
+    ] {
+        let first = printed(&format!("{moment}/{first}"));
+        let alone = findings(&judge(&[("first", &first)]));
+        assert!(!alone.is_empty());
+        for second in sorted_entries(&fixtures().join("tool/0.5.0").join(moment)) {
+            let both =
+                judge(&[("first", &first), ("second", &fs::read_to_string(&second).unwrap())]);
+            assert_eq!(&alone - &findings(&both), BTreeSet::new(), "{}", second.display());
+        }
+    }
+}
+
+#[test]
 fn evidence_points_to_the_line_that_has_the_value() {
     for (file, value) in
         [("stream-info-JOBS.txt", "Maximum Messages"), ("stream-info-JOBS.json", "max_msgs\"")]
@@ -107,7 +125,7 @@ fn evidence_points_to_the_line_that_has_the_value() {
 #[test]
 fn the_metadata_in_a_text_sets_thresholds() {
     let plain = printed("healthy/stream-info-ORDERS.txt");
-    let metadata = "Metadata:\n\n   io.nats.monitor.enabled: true\n   io.nats.monitor.msgs-warn: 1\n\nCluster Information:";
+    let metadata = "Metadata:\n\n   io.nats.monitor.enabled: true\n   io.nats.monitor.msgs-warn: 1000000\n\nCluster Information:";
     let has = |text: &str| findings(&judge(&[("info", text)])).contains("JETSTREAM_024 ORDERS");
     assert_eq!(
         (has(&plain), has(&plain.replacen("Cluster Information:", metadata, 1))),

@@ -100,6 +100,10 @@ impl<'a> Server<'a> {
     fn others(&self, ids: &BTreeMap<&str, &str>) -> Vec<Reply> {
         let (mut all, mut pages) = (Vec::new(), BTreeSet::new());
         let mut pieces = self.pieces.clone();
+        // The list was filtered, or is that of closed connections.
+        if pieces.iter().any(|(_, piece)| piece.facts.has_clients) {
+            pieces.retain(|(_, piece)| !piece.facts.lists_nobody);
+        }
         // One request that finds an error proves it.
         pieces.sort_by_cached_key(|(_, piece)| {
             let is_health = piece.endpoint() == Some(&Endpoint::HEALTHZ);

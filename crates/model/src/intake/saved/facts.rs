@@ -53,6 +53,10 @@ pub(super) struct Facts {
     pub(super) accounts: Vec<(String, Vec<String>)>,
     /// Whether it is JSZ of 2.2 to 2.6, which names its totals differently.
     pub(super) is_old_jsz: bool,
+    /// Whether it is a list without connections. Nothing in it says whether open or closed ones were asked for.
+    pub(super) lists_nobody: bool,
+    /// Whether it is VARZ or STATSZ of a server with clients.
+    pub(super) has_clients: bool,
 }
 
 /// The few fields that tell pages of a long list apart.
@@ -61,6 +65,7 @@ pub(super) struct Facts {
 struct Page {
     offset: u64,
     limit: u64,
+    total: Option<u64>,
     id: String,
     name: String,
     account_detail: AccountDetail,
@@ -129,7 +134,8 @@ impl Facts {
             return Sender::default();
         }
         if !TELLING.contains(endpoint) {
-            let Page { offset, limit, account_detail, .. } = page();
+            let Page { offset, limit, total, account_detail, .. } = page();
+            self.lists_nobody = *endpoint == Endpoint::CONNZ && total == Some(0);
             self.page = format!("{offset} {}", account_detail.account_name);
             self.options += &limit.to_string();
         }
@@ -146,6 +152,7 @@ impl Facts {
 
     fn add_server(&mut self, endpoint: &Endpoint, reply: &Node, sender: &mut Sender) {
         self.start = reply.text("start").and_then(|start| start.parse().ok());
+        self.has_clients = reply.count("connections").is_some_and(|open| open > 0);
         for route in items(reply, "routes").iter().filter(|_| *endpoint == Endpoint::ROUTEZ) {
             let name = route.text("remote_name").map(str::to_owned);
             self.routes.extend(route.text("remote_id").map(|id| (id.to_owned(), name)));

@@ -37,10 +37,7 @@ pub(super) fn divide(pieces: &[Piece]) -> Vec<Sequence<'_>> {
     let is_close = |a: &&Piece, b: &&Piece| {
         a.time().zip(b.time()).is_none_or(|(a, b)| b.duration_since(a) <= PAUSE)
     };
-    let rounds: Sequence<'_> = timed
-        .chunk_by(is_close)
-        .flat_map(|burst| in_step(burst).unwrap_or_else(|| by_gaps(burst)))
-        .collect();
+    let rounds: Sequence<'_> = timed.chunk_by(is_close).flat_map(of_burst).collect();
     let mut rounds: Vec<Filling<'_>> = rounds.into_iter().map(Filling::of).collect();
     untimed.sort_by_key(|piece| (&piece.input.name, piece.document.line));
     let members = rounds
@@ -52,6 +49,26 @@ pub(super) fn divide(pieces: &[Piece]) -> Vec<Sequence<'_>> {
     let sequences =
         [rounds].into_iter().chain(at_unknown_times(&untimed)).filter(|it| !it.is_empty());
     sequences.map(|rounds| rounds.into_iter().map(|round| round.pieces).collect()).collect()
+}
+
+/// The rounds of documents that follow each other closely. An empty list of connections may answer any request for
+/// connections, so it begins no round, and joins the nearest one.
+fn of_burst<'a>(burst: &[&'a Piece]) -> Sequence<'a> {
+    let (empty, others): (Round<'_>, Round<'_>) =
+        burst.iter().partition(|it| it.facts.lists_nobody);
+    if others.is_empty() {
+        return vec![empty];
+    }
+    let mut rounds = in_step(&others).unwrap_or_else(|| by_gaps(&others));
+    let starts: Vec<_> =
+        rounds.iter().map(|round| round.first().and_then(|it| it.time())).collect();
+    for piece in empty {
+        let distance = |at: &usize| Some(starts[*at]?.duration_since(piece.time()?).abs());
+        let next = starts.partition_point(|start| *start <= piece.time());
+        let nearest = (next.saturating_sub(1)..starts.len().min(next + 1)).min_by_key(distance);
+        rounds[nearest.unwrap_or(0)].push(piece);
+    }
+    rounds
 }
 
 /// The rounds, if every request was answered equally often. That holds even if the clocks of the servers differ by

@@ -58,6 +58,10 @@ pub(super) struct EpochSummary {
 }
 
 /// What a check made of an epoch.
+#[expect(
+    clippy::large_enum_variant,
+    reason = "a box would cost an allocation for each check and epoch"
+)]
 pub(super) enum CheckOutput {
     /// Facts, to be judged in order.
     Facts(Opaque),

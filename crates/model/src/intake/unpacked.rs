@@ -23,8 +23,8 @@ pub(super) fn regroup(inputs: Vec<InputSource>) -> Vec<InputSource> {
     let (mut others, mut runs) = (Vec::new(), BTreeMap::<&str, Vec<_>>::new());
     for input in inputs {
         let path = slashed(&input);
-        let starts = FOLDERS.iter().flat_map(|folder| path.match_indices(folder));
-        let root = starts.filter_map(|(at, _)| roots.get(&path[..at])).next();
+        let mut starts = FOLDERS.iter().flat_map(|folder| path.match_indices(folder));
+        let root = starts.find_map(|(at, _)| roots.get(&path[..at]));
         let has_bytes = matches!(input.content, Content::File(_) | Content::Held(_));
         match root.filter(|_| has_bytes && !is_litter(&path)) {
             Some(root) => {

@@ -99,7 +99,9 @@ fn blanked_ids_and_names_do_not_merge_servers() {
         {
             let blanked = |server| {
                 let mut varz = reply(0, server, "variables");
-                fields.iter().for_each(|field| varz[field] = json!(blank));
+                for field in fields {
+                    varz[field] = json!(blank);
+                }
                 if server == "a3" {
                     varz["version"] = json!("2.10.1");
                 }

@@ -125,7 +125,7 @@ fn other_files_are_only_listed_and_litter_is_not() {
 fn links_that_are_not_followed_are_listed() {
     let (ticket, elsewhere) = (folder(&healthy()), folder(&[("more", "")]));
     let link = |name: &str, to: &std::path::Path| {
-        std::os::unix::fs::symlink(to, ticket.path().join(name)).unwrap()
+        std::os::unix::fs::symlink(to, ticket.path().join(name)).unwrap();
     };
     link("circle", ticket.path());
     link("elsewhere", elsewhere.path());

@@ -76,7 +76,8 @@ fn all_outputs_of_a_moment_are_one_epoch_with_the_findings_of_each() {
                 )
             })
             .collect();
-        let pasted: String = texts.iter().map(|(_, text)| format!("```\n{text}```\n")).collect();
+        let pasted: String =
+            texts.iter().map(|(_, text)| ["```\n", text, "```\n"].concat()).collect();
         let (together, pasted) = (judge(&texts), judge(&[("ticket.md", pasted)]));
         assert_eq!(only_system(&together).epochs.len(), 1, "{moment}");
         assert_eq!(findings(&pasted), findings(&together), "{moment}");

@@ -130,7 +130,7 @@ fn is_cut(container: &Container) -> bool {
     container.is_salvaged() || container.problems().iter().any(|problem| problem.entry.is_none())
 }
 
-/// Documents of Microsoft Office and LibreOffice are ZIP archives.
+/// Office documents such as `.docx` and `.odt` are ZIP archives.
 fn is_office_document(container: &Container) -> bool {
     let names = || (0..container.entries().len()).map(|index| container.name(index));
     names().any(|name| name == "[Content_Types].xml")

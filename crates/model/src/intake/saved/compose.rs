@@ -86,8 +86,8 @@ struct Server<'a> {
 }
 
 impl<'a> Server<'a> {
-    fn of(&self, kind: Kind) -> Vec<Numbered<'a>> {
-        self.pieces.iter().copied().filter(|(_, piece)| piece.document.kind == kind).collect()
+    fn of(&self, kind: &Kind) -> Vec<Numbered<'a>> {
+        self.pieces.iter().copied().filter(|(_, piece)| piece.document.kind == *kind).collect()
     }
 
     fn reply(&self, endpoint: Endpoint, content: Content, role: Role) -> Reply {
@@ -134,9 +134,9 @@ impl<'a> Server<'a> {
     /// VARZ, STATSZ and JSZ, each with what the others add to it, and the streams from the JetStream API.
     fn with_jetstream(&self) -> Vec<Reply> {
         let [varz, statsz, jsz] =
-            [Endpoint::VARZ, Endpoint::STATSZ, Endpoint::JSZ].map(|it| self.of(Kind::Reply(it)));
+            [Endpoint::VARZ, Endpoint::STATSZ, Endpoint::JSZ].map(|it| self.of(&Kind::Reply(it)));
         let (accounts, assets) =
-            (self.of(Kind::Account), [self.of(Kind::Stream), self.of(Kind::Consumer)].concat());
+            (self.of(&Kind::Account), [self.of(&Kind::Stream), self.of(&Kind::Consumer)].concat());
         let is_whole = |pieces: &[Numbered<'_>]| {
             pieces.first().is_some_and(|(_, piece)| piece.is_whole_reply())
         };
@@ -193,7 +193,9 @@ impl<'a> Server<'a> {
         let replies: Option<Vec<Node>> =
             replies.iter().map(|(number, piece)| piece.content(*number)).collect();
         let mut replies = replies?;
-        replies.iter_mut().for_each(|jsz| jetstream::modernise(jsz, self.known));
+        for jsz in &mut replies {
+            jetstream::modernise(jsz, self.known);
+        }
         let accounts = accounts.iter().filter_map(|(number, piece)| piece.content(*number));
         merge::all(
             replies.into_iter().chain(accounts.map(|account| self.known.with_account(account))),

@@ -65,7 +65,9 @@ pub(super) fn assemble(
     let times = || round.iter().filter_map(|piece| piece.time());
     let start = times().min().unwrap_or(UNKNOWN_TIME);
     let (expected, mut hasher) = (expected(&replies), Digest::default());
-    round.iter().for_each(|piece| hasher.update(&piece.digest));
+    for piece in &round {
+        hasher.update(&piece.digest);
+    }
     // Two sequences may have a round in common, such as one reply to `/healthz`.
     hasher.update(if system.is_apart {
         format!("{} {place}", system.label)

@@ -30,6 +30,10 @@ const OPTIONS: [&str; 7] = [
 
 /// What a document says besides its sender.
 #[derive(Debug, Default)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent facts about different kinds of reply"
+)]
 pub(super) struct Facts {
     /// Which page of a list, which service instance or which stream it is.
     pub(super) page: String,
@@ -239,7 +243,7 @@ impl Facts {
     }
 
     fn add_account(&mut self, account: &Node) -> Sender {
-        self.about = account_id(account).unwrap_or_default().to_owned();
+        account_id(account).unwrap_or_default().clone_into(&mut self.about);
         self.page.clone_from(&self.about);
         let streams = items(account, "stream_detail").iter().filter_map(stream_name);
         self.accounts.push((self.about.clone(), streams.map(str::to_owned).collect()));

@@ -160,8 +160,10 @@ fn lengthen_names(pieces: &mut [Piece]) {
 #[derive(Default)]
 struct Ids {
     /// By name: ids, each with the first time at which it was seen, in order.
-    by_name: BTreeMap<String, Vec<(Option<Timestamp>, Arc<str>)>>,
+    by_name: BTreeMap<String, Vec<FirstSeen>>,
 }
+
+type FirstSeen = (Option<Timestamp>, Arc<str>);
 
 impl Ids {
     /// `pieces` are in the order of their times.

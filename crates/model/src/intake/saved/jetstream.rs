@@ -113,7 +113,9 @@ pub(super) fn jsz_of(server: &Node) -> Option<Node> {
     jsz.set("meta_cluster", Some(meta).filter(|meta| !meta.fields().is_empty())?.clone());
     copy(jetstream, "config", &mut jsz, "config");
     copy(server, "now", &mut jsz, "now");
-    STATS.iter().for_each(|name| copy(jetstream, &format!("stats.{name}"), &mut jsz, name));
+    for name in &STATS {
+        copy(jetstream, &format!("stats.{name}"), &mut jsz, name);
+    }
     Some(jsz)
 }
 
@@ -129,7 +131,9 @@ pub(super) fn statsz_of(jsz: &Node) -> Option<Node> {
     ] {
         copy(jsz, from, &mut server, to);
     }
-    STATS.iter().for_each(|name| copy(jsz, name, &mut server, &format!("jetstream.stats.{name}")));
+    for name in &STATS {
+        copy(jsz, name, &mut server, &format!("jetstream.stats.{name}"));
+    }
     Some(server)
 }
 

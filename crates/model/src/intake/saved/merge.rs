@@ -13,7 +13,9 @@ pub(super) fn set_file(node: &mut Node, file: u32) {
     match &mut node.value {
         Value::List { items, .. } => items.iter_mut().for_each(|item| set_file(item, file)),
         Value::Object { fields, .. } => {
-            fields.iter_mut().for_each(|(_, field)| set_file(field, file))
+            for (_, field) in fields.iter_mut() {
+                set_file(field, file);
+            }
         }
         _ => {}
     }
@@ -88,7 +90,9 @@ pub(super) fn streams(mut trees: Vec<Node>) -> Option<Node> {
     let mut consumers: BTreeMap<String, Vec<Node>> = BTreeMap::new();
     for list in trees.iter_mut().filter_map(|stream| stream.take("consumer_detail")) {
         let Value::List { items, .. } = list.value else { continue };
-        items.into_iter().for_each(|item| consumers.entry(key(&item)).or_default().push(item));
+        for item in items {
+            consumers.entry(key(&item)).or_default().push(item);
+        }
     }
     let consumers: Vec<Node> = consumers.into_values().filter_map(all).collect();
     let mut stream = all(trees)?;

@@ -43,10 +43,12 @@ impl States {
         match kind {
             Kind::Stream => states.add_stream(content),
             Kind::Consumer => {
-                states.add_consumer(content.text("stream_name").unwrap_or_default(), content)
+                states.add_consumer(content.text("stream_name").unwrap_or_default(), content);
             }
             Kind::Account => {
-                items(content, "stream_detail").iter().for_each(|it| states.add_stream(it))
+                for it in items(content, "stream_detail") {
+                    states.add_stream(it);
+                }
             }
             Kind::Reply(_) => {
                 let accounts = items(content, "account_details").iter();
@@ -66,7 +68,9 @@ impl States {
             stream.count("state.last_seq"),
         );
         self.0.insert((name.to_owned(), String::new()), state);
-        items(stream, "consumer_detail").iter().for_each(|it| self.add_consumer(name, it));
+        for it in items(stream, "consumer_detail") {
+            self.add_consumer(name, it);
+        }
     }
 
     fn add_consumer(&mut self, stream: &str, consumer: &Node) {

@@ -37,7 +37,7 @@ impl Piece {
         match &document.body {
             Body::Json(json) => hasher.update(json.as_bytes()),
             Body::Tree(tree) => {
-                hasher.update(super::write::json(tree, super::write::Reading::default()))
+                hasher.update(super::write::json(tree, super::write::Reading::default()));
             }
         }
         let (sender, facts, states) = Facts::of(&document);

@@ -152,7 +152,9 @@ struct Filling<'a> {
 impl<'a> Filling<'a> {
     fn of(pieces: Round<'a>) -> Self {
         let mut round = Self::default();
-        pieces.into_iter().for_each(|piece| round.add(piece));
+        for piece in pieces {
+            round.add(piece);
+        }
         round
     }
 

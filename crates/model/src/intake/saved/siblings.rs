@@ -25,8 +25,8 @@ pub(super) fn name_senders(pieces: &mut [Piece]) {
     }
     for piece in pieces.iter_mut().filter(|piece| piece.is_of_server() && piece.is_anonymous()) {
         // Several servers whose ids were blanked may share a folder with one whose id was not.
-        let places = places(piece).into_iter().take(if piece.is_renamed { 1 } else { 2 });
-        let id = places.filter_map(|place| servers.get(&place)).next().cloned().flatten();
+        let mut places = places(piece).into_iter().take(if piece.is_renamed { 1 } else { 2 });
+        let id = places.find_map(|place| servers.get(&place)).cloned().flatten();
         piece.sender.id = id.filter(|_| piece.facts.start.is_none());
     }
 }

@@ -45,7 +45,9 @@ fn resolve(name: &str, node: &mut Node, reading: Reading) {
     match &mut node.value {
         Value::List { items, .. } => items.iter_mut().for_each(|item| resolve(name, item, reading)),
         Value::Object { fields, .. } => {
-            fields.iter_mut().for_each(|(name, it)| resolve(name, it, reading))
+            for (name, it) in fields.iter_mut() {
+                resolve(name, it, reading);
+            }
         }
         Value::Rounded(number) => {
             let is_limit = name.starts_with("max_") || name.starts_with("reserved_");
@@ -79,7 +81,9 @@ pub(super) fn mark_unknown(reply: &mut Node, endpoint: &Endpoint) {
         mark_row(reply, table);
     }
     if *endpoint == Endpoint::VARZ {
-        SETTINGS.iter().for_each(|setting| mark(reply, setting.path));
+        for setting in SETTINGS {
+            mark(reply, setting.path);
+        }
     }
 }
 
@@ -98,7 +102,9 @@ fn mark_row(row: &mut Node, table: TableKind) {
         match row.get_mut(path).map(|list| &mut list.value) {
             Some(Value::List { items, .. }) => items.iter_mut().for_each(|it| mark_row(it, below)),
             Some(Value::Object { fields, .. }) => {
-                fields.iter_mut().for_each(|(_, it)| mark_row(it, below))
+                for (_, it) in fields.iter_mut() {
+                    mark_row(it, below);
+                }
             }
             _ => {}
         }

@@ -23,6 +23,8 @@ pub use container::{CompactEntries, Container, Entry, Reader};
 pub use gather::{Artifact, ArtifactKind, Gather};
 
 pub use problem::Problem;
+#[doc(hidden)]
+pub use tool::is_blanked;
 
 #[doc(hidden)]
 pub use crate::renamed::container::*;

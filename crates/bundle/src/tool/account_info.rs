@@ -10,6 +10,9 @@ use crate::pasted::{Kind, Node, RemarkKind, Value};
 const USAGE: &str = "JetStream Account Information";
 const OF_DOMAIN: &str = "JetStream Account Information for domain {}";
 
+/// The share of a limit from which on reservations are trouble.
+const FULLY_RESERVED: f64 = 0.95;
+
 pub(super) const LAYOUT: Layout = Layout {
     command: "nats account info",
     headings: &["Account Information", "Connection Information"],
@@ -49,8 +52,8 @@ pub(super) const LAYOUT: Layout = Layout {
             fields: &[
                 at("Domain", "server.domain", text),
                 known("Tier").repeated(),
-                known("Storage").repeated(),
-                known("Memory").repeated(),
+                known("Storage").repeated().telling(),
+                known("Memory").repeated().telling(),
                 known("Streams").repeated(),
                 known("Consumers").repeated(),
                 known("Max Message Payload").telling(),
@@ -69,6 +72,7 @@ struct Usage<'a> {
     line: u32,
     used: &'a str,
     limit: &'a str,
+    reserved: Option<&'a str>,
 }
 
 /// The entries with a label, each with its tier.
@@ -85,7 +89,8 @@ fn by_tier<'a>(block: &'a Block, label: &'a str) -> impl Iterator<Item = (&'a st
 fn usages<'a>(block: &'a Block, label: &'a str) -> impl Iterator<Item = Usage<'a>> {
     by_tier(block, label).filter_map(|(tier, entry)| {
         let (used, limit) = entry.value.split(" (").next()?.split_once(" of ")?;
-        Some(Usage { tier, line: entry.line, used, limit })
+        let reserved = captures("{} ({} reserved)", &entry.value).map(|parts| parts[1]);
+        Some(Usage { tier, line: entry.line, used, limit, reserved })
     })
 }
 
@@ -137,11 +142,37 @@ fn resource(block: &Block, node: &mut Node, label: &str, account: &str, out: &mu
     }
 }
 
+fn in_tier(tier: &str) -> String {
+    if tier == "Default" { String::new() } else { format!(" in tier {}", quoted(tier)) }
+}
+
+/// Says which limits are taken up by reservations. JSZ has no field for these, so no check can judge them.
+fn remark_on_reservations(block: &Block, account: &str, out: &mut Output) {
+    // Some servers report -1 as the reservation.
+    let bytes = |text: &str| size(text).filter(|_| !is_unlimited(text)).map(printed);
+    for (label, what) in [("Storage", "file storage"), ("Memory", "memory storage")] {
+        for Usage { tier, line, limit, reserved, .. } in usages(block, label) {
+            if let Some(reserved) = reserved
+                && let Some((taken, most)) = bytes(reserved).zip(bytes(limit))
+                && most > 0.0
+                && taken >= most * FULLY_RESERVED
+            {
+                let text = format!(
+                    "The streams of account {account} reserve {reserved} of its {limit} of {what}{}, so a new stream \
+                     or a higher `max_bytes` is likely to be refused. Raise the limit of the account, or lower \
+                     `max_bytes` of its streams.",
+                    in_tier(tier)
+                );
+                out.remark(RemarkKind::Trouble, line, text);
+            }
+        }
+    }
+}
+
 /// Says which limits on the number of streams and consumers are reached.
 fn remark_on_counts(block: &Block, account: &str, out: &mut Output) {
     let mut reached = |line, tier: &str, has: String, setting: &str| {
-        let tier =
-            if tier == "Default" { String::new() } else { format!(" in tier {}", quoted(tier)) };
+        let tier = in_tier(tier);
         let text =
             format!("Account {account} has {has}{tier}, so it has reached its limit `{setting}`.");
         out.remark(RemarkKind::Trouble, line, text);
@@ -197,6 +228,7 @@ fn read(block: &Block, out: &mut Output) {
     resource(block, &mut node, "Storage", &account, out);
     resource(block, &mut node, "Memory", &account, out);
     remark_on_counts(block, &account, out);
+    remark_on_reservations(block, &account, out);
     if node.get("storage").or(node.get("memory")).is_none() {
         let text = "This output of `nats account info` shows the connection, but no JetStream usage. \
                     `nats server report jetstream` shows the state of JetStream, with a user of the system account.";

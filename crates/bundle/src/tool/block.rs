@@ -9,9 +9,10 @@ use std::sync::LazyLock;
 use super::field::{Field, Occurs};
 use super::layout::{Block, Entry, Layout};
 use super::lines::{Line, Lines, captures, is_elision, plain};
+use super::note::without_note;
 use super::prompt::{Command, Recent};
 use super::telling::{Lookout, is_proof};
-use super::{LAYOUTS, MAX_ROWS, errors, other, table};
+use super::{LAYOUTS, MAX_ROWS, cluster, errors, other, table};
 use crate::pasted::Node;
 
 /// Most lines in a row that a layout does not know, such as the labels of a later release.
@@ -51,7 +52,8 @@ pub(super) fn take<'a>(
         return None;
     }
     let text = plain(first.text);
-    if let Some((layout, heading, names)) = heading(&text) {
+    let text = printed(&text);
+    if let Some((layout, heading, names)) = heading(text) {
         let mut scan = Scan::new(layout, first.number);
         scan.block.heading = Some(heading);
         scan.block.names = names.into_iter().map(str::to_owned).collect();
@@ -72,7 +74,7 @@ pub(super) fn take<'a>(
     }
     let fragments = LAYOUTS.iter().rev().filter_map(|layout| {
         let mut scan = Scan::new(layout, first.number);
-        if !matches!(scan.place(&text), Place::Entry(..)) {
+        if !matches!(scan.place(text), Place::Entry(..)) {
             return None;
         }
         let end = scan.run(from);
@@ -91,6 +93,12 @@ pub(super) fn take<'a>(
     block.names = names.unwrap_or_default().iter().map(|&name| name.to_owned()).collect();
     *lines = end;
     Some(block)
+}
+
+/// A line as the tool printed it. Descriptions and errors are free text, in which nothing is a note.
+fn printed(text: &str) -> &str {
+    let is_free = ["Description:", "Error:"].iter().any(|label| text.starts_with(label));
+    if is_free { text } else { without_note(text) }
 }
 
 fn heading(text: &str) -> Option<(&'static Layout, &'static str, Vec<&str>)> {
@@ -285,6 +293,13 @@ impl Scan {
         (last.field?.occurs == Occurs::Continued && is_value && !self.after_gap).then_some(last)
     }
 
+    /// Appends a line to the last entry if it is the rest of a replica, and returns whether it is.
+    fn unwrap_replica(&mut self, text: &str) -> bool {
+        let last = self.block.entries.last_mut().filter(|last| last.name == "Replica");
+        let Some(last) = last.filter(|_| !self.after_gap) else { return false };
+        cluster::unwrapped(&last.value, text).map(|value| last.value = value).is_some()
+    }
+
     /// Reads lines as long as they belong to the block, and returns the position after the last one that does.
     fn run<'a>(&mut self, mut lines: Lines<'a>) -> Lines<'a> {
         let mut end = lines;
@@ -298,9 +313,13 @@ impl Scan {
             {
                 break;
             }
-            let text = plain(line.text);
-            match self.place(&text) {
-                _ if heading(&text).is_some() => break,
+            let noted = plain(line.text);
+            let text = printed(&noted);
+            // A note proves that the value before it was not cut off.
+            let line = Line { unfinished: line.unfinished && text.len() == noted.len(), ..line };
+            match self.place(text) {
+                _ if text.is_empty() => unknown += 1,
+                _ if heading(text).is_some() => break,
                 // A label such as `Name` after the end needs a title to prove that it belongs here.
                 Place::Entry(section, _, Some(_), _)
                     if section > self.section && self.may_end() =>
@@ -316,8 +335,8 @@ impl Scan {
                 }
                 Place::Earlier => break,
                 // After the last line of a block, it stands for other output.
-                _ if is_elision(&text) && self.may_end() && self.block.has("State") => break,
-                _ if is_elision(&text) => {
+                _ if is_elision(text) && self.may_end() && self.block.has("State") => break,
+                _ if is_elision(text) => {
                     self.gap();
                     unknown += 1;
                 }
@@ -327,9 +346,10 @@ impl Scan {
                     end = lines;
                 }
                 Place::UnknownLabel => unknown += 1,
-                Place::Other => match self.continued(&text).filter(|_| strays == 0) {
+                Place::Other if strays == 0 && self.unwrap_replica(text) => end = lines,
+                Place::Other => match self.continued(text).filter(|_| strays == 0) {
                     Some(&Entry { section, name, field, .. }) => {
-                        self.add(line, section, name, field, &text);
+                        self.add(line, section, name, field, text);
                         end = lines;
                     }
                     None if strays < 2 => strays += 1,
@@ -342,9 +362,12 @@ impl Scan {
 
     /// A foreign line stood between two entries. It may be the rest of a long value that a terminal wrapped.
     fn interrupted(&mut self) {
-        self.block
-            .entries
-            .pop_if(|last| last.name.len() + last.value.len() > 50 && !is_finished(&last.value));
+        // Each part of a replica shows by itself whether it is whole.
+        self.block.entries.pop_if(|last| {
+            last.name != "Replica"
+                && last.name.len() + last.value.len() > 50
+                && !is_finished(&last.value)
+        });
         self.gap();
     }
 }

@@ -3,6 +3,8 @@
 use super::field::{Field, at, push, put, set_open, with};
 use super::layout::{Block, Section};
 use super::lines::captures;
+use super::names;
+use super::note::without_note;
 use super::output::unnamed;
 use super::value::{self, nanoseconds, whole};
 use crate::pasted::{Node, Value};
@@ -32,7 +34,8 @@ fn leader(node: &mut Node, text: &str, line: u32) -> Option<()> {
         _ => (text, None),
     };
     if !name.is_empty() {
-        put(node, "cluster.leader", line, value::word(name)?);
+        let is_name = names::is_name(name) && (!name.contains(' ') || names::is_blanked(name));
+        put(node, "cluster.leader", line, is_name.then_some(name)?);
     } else if let Some(cluster) = node.get_mut("cluster") {
         // The evidence for a missing leader is this line.
         cluster.line = line;
@@ -45,28 +48,79 @@ fn leader(node: &mut Node, text: &str, line: u32) -> Option<()> {
     Some(())
 }
 
-/// `n2, outdated, OFFLINE, seen 9h12m5s ago, 48,210 operations behind`.
-fn replica(node: &mut Node, text: &str, line: u32) -> Option<()> {
-    let mut parts = text.split(", ");
+/// One of the parts of a replica after its name, and its path.
+fn replica_part(part: &str) -> Option<(&'static str, Value)> {
+    Some(match part {
+        "current" | "outdated" => ("current", (part == "current").into()),
+        "OFFLINE" => ("offline", true.into()),
+        "not seen" => ("active", 0_u64.into()),
+        "(pending)" => ("pending", true.into()),
+        // Zero would mean that it was never seen.
+        _ if part.starts_with("seen ") => {
+            ("active", nanoseconds(captures("seen {} ago", part)?[0])?.max(1).into())
+        }
+        _ => ("lag", whole(captures("{} operation{} behind", part)?[0])?.into()),
+    })
+}
+
+/// What can be read of `n2, outdated, OFFLINE, seen 9h12m5s ago, 48,210 operations behind`, and whether that is all.
+fn peer(text: &str, line: u32) -> Option<(Node, bool)> {
+    let mut parts = text.trim_end_matches(',').split(", ");
     let mut peer = Node::object(line, false);
-    put(&mut peer, "name", line, value::text(parts.next()?)?);
+    put(&mut peer, "name", line, parts.next().filter(|name| names::is_name(name))?);
+    let mut is_whole = !text.ends_with(',');
     for part in parts {
-        let (path, value): (_, Value) = match part {
-            "current" | "outdated" => ("current", (part == "current").into()),
-            "OFFLINE" => ("offline", true.into()),
-            "not seen" => ("active", 0_u64.into()),
-            "(pending)" => ("pending", true.into()),
-            // Zero would mean that it was never seen.
-            _ if part.starts_with("seen ") => {
-                ("active", nanoseconds(captures("seen {} ago", part)?[0])?.max(1).into())
-            }
-            _ => ("lag", whole(captures("{} operation{} behind", part)?[0])?.into()),
-        };
-        put(&mut peer, path, line, value);
+        match replica_part(part) {
+            Some((path, value)) => put(&mut peer, path, line, value),
+            None => is_whole = false,
+        }
     }
-    peer.get("current").and(peer.get("active"))?;
+    peer.get("current")?;
+    is_whole &= peer.get("active").is_some();
+    for path in ["offline", "active", "lag"] {
+        if !is_whole && peer.get(path).is_none() {
+            put(&mut peer, path, line, Value::Unknown);
+        }
+    }
+    Some((peer, is_whole))
+}
+
+fn replica(node: &mut Node, text: &str, line: u32) -> Option<()> {
+    let (peer, is_whole) = peer(text, line)?;
     push(node, "cluster.replicas", peer);
-    Some(())
+    is_whole.then_some(())
+}
+
+/// The value of a replica that was wrapped, at a space or within a word, if `rest` is its second line.
+pub(super) fn unwrapped(value: &str, rest: &str) -> Option<String> {
+    let mut joined = ["", " "].into_iter().map(|space| [value, space, rest].concat());
+    joined.find(|text| peer(text, 0).is_some_and(|(_, is_whole)| is_whole))
+}
+
+/// Tells members with blanked names apart.
+fn number_members(cluster: &mut Node) {
+    let peers = cluster.get("replicas").map_or(&[][..], Node::items);
+    let mut all: Vec<String> =
+        peers.iter().map(|peer| peer.text("name").unwrap_or_default().to_owned()).collect();
+    // A follower that answers lists the leader among the replicas.
+    let leader = cluster.text("leader").filter(|leader| {
+        names::is_blanked(leader) || all.iter().filter(|name| name == leader).count() != 1
+    });
+    let has_leader = leader.is_some();
+    all.splice(..0, leader.map(str::to_owned));
+    names::number(&mut all);
+    let mut all = all.into_iter().map(Value::Text);
+    let mut rename = |node: Option<&mut Node>| {
+        if let Some((node, name)) = node.and_then(|node| Some((node, all.next()?))) {
+            node.value = name;
+        }
+    };
+    rename(cluster.get_mut("leader").filter(|_| has_leader));
+    if let Some(Node { value: Value::List { items, .. }, .. }) = cluster.get_mut("replicas") {
+        for peer in items {
+            rename(peer.get_mut("name"));
+        }
+    }
 }
 
 /// Completes `cluster`. `shows_lag` says whether the command would have printed `OFFLINE` and a lag.
@@ -83,6 +137,7 @@ pub(super) fn finish(block: &Block, node: &mut Node, shows_lag: bool) {
             put(node, path, line, Value::Unknown);
         }
     }
+    node.get_mut("cluster").into_iter().for_each(number_members);
     let printed = block.section(TITLE).filter(|entry| entry.name == "Replica").count();
     let read = node.get("cluster.replicas").map_or(0, |replicas| replicas.items().len());
     if read < printed || !block.is_intact(TITLE) {
@@ -124,14 +179,14 @@ pub(super) fn members(node: &mut Node, text: &str, line: u32) -> Option<()> {
     for path in ["name", "raft_group", "leader_since"] {
         put(&mut cluster, path, line, Value::Unknown);
     }
-    for member in text.split(',').map(str::trim) {
-        let name = member.trim_end_matches(['*', '!']);
-        let name = value::text(name).filter(|_| !name.is_empty())?;
-        if member.ends_with('*') {
+    let members: Vec<&str> = without_note(text).split(',').map(str::trim).collect();
+    for (name, marks) in names::unmarked(&members) {
+        let name = names::is_name(name).then_some(name)?;
+        if marks.ends_with('*') {
             put(&mut cluster, "leader", line, name);
             continue;
         }
-        let is_current = !member.ends_with('!');
+        let is_current = !marks.ends_with('!');
         let mut peer = Node::object(line, true);
         put(&mut peer, "name", line, name);
         put(&mut peer, "current", line, is_current);
@@ -140,6 +195,7 @@ pub(super) fn members(node: &mut Node, text: &str, line: u32) -> Option<()> {
         put(&mut peer, "lag", line, Value::Unknown);
         push(&mut cluster, "replicas", peer);
     }
+    number_members(&mut cluster);
     node.set("cluster", cluster);
     Some(())
 }

@@ -184,7 +184,7 @@ fn read(block: &Block, out: &mut Output) {
     }
     put(&mut node, "ts", line, Value::Ago(0));
     cluster::finish(block, &mut node, false);
-    if !node.is_open() {
+    if !node.is_open() || block.has_whole_metadata() {
         node.set("config.metadata", block.metadata());
     }
     out.document(Kind::Consumer, LAYOUT.command, node);

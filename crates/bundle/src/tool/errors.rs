@@ -106,7 +106,8 @@ const OPENINGS: [&str; 3] = [
 ];
 
 /// One of these tells an error with a code from a sentence that ends in a number.
-const ERROR_WORDS: [&str; 12] = [
+const ERROR_WORDS: [&str; 13] = [
+    "exception",
     "error",
     "fail",
     "could not",
@@ -124,15 +125,29 @@ const ERROR_WORDS: [&str; 12] = [
 const LOG_LEVELS: [&str; 6] = ["[INF]", "[WRN]", "[ERR]", "[DBG]", "[TRC]", "[FTL]"];
 
 static ERROR: LazyLock<Finder<'static>> = LazyLock::new(|| Finder::new(" error: "));
+static ERR_CODE: LazyLock<Finder<'static>> = LazyLock::new(|| Finder::new("err_code="));
 
-/// The JetStream code that ends a message, or that the Go client prints as `err_code=10008`.
-fn code(text: &str, has_client_form: bool) -> Option<u16> {
-    let digits = match text.trim_end_matches('.').strip_suffix(')') {
-        Some(rest) => rest.get(rest.len().checked_sub(6)?..)?.strip_prefix('(')?,
-        None if has_client_form => text.split_once("err_code=")?.1.get(..5)?,
-        None => return None,
-    };
+fn parse_code(digits: &str) -> Option<u16> {
     digits.parse().ok().filter(|code| (10_002..10_400).contains(code))
+}
+
+/// The JetStream code that ends a message, between these brackets.
+fn final_code(text: &str, open: char, close: char) -> Option<u16> {
+    let rest = text.trim_end_matches('.').strip_suffix(close)?;
+    parse_code(rest.get(rest.len().checked_sub(6)?..)?.strip_prefix(open)?)
+}
+
+/// The JetStream code as clients print it: `err_code=10008` in Go and Python, `[10008]` in Java.
+fn client_code(text: &str) -> Option<u16> {
+    let of_java = final_code(text, '[', ']').filter(|_| text.contains("Exception"));
+    of_java.or_else(|| parse_code(text.get(ERR_CODE.find(text.as_bytes())? + 9..)?.get(..5)?))
+}
+
+/// The JetStream code in an error message.
+fn code(message: &str) -> Option<u16> {
+    let of_tool =
+        || message.rsplit('(').find_map(|rest| parse_code(rest.get(..6)?.strip_suffix(')')?));
+    client_code(message).or_else(of_tool)
 }
 
 /// The error message in a line, without what a log or a prompt puts before it.
@@ -148,7 +163,7 @@ fn message(text: &str) -> Option<&str> {
     let message = of_tool
         .or_else(|| OPENINGS.iter().any(|o| after_time.starts_with(o)).then_some(after_time));
     let message = message.or_else(|| {
-        code(text, false)?;
+        final_code(text, '(', ')').or_else(|| client_code(text))?;
         let lower = text.to_ascii_lowercase();
         ERROR_WORDS.iter().any(|word| lower.contains(word)).then_some(after_time)
     })?;
@@ -164,7 +179,7 @@ pub(super) fn read(line: Line<'_>, out: &mut Output) -> bool {
     let Some(message) = message(line.text) else { return false };
     let message = message.trim_end_matches(['`', '.']);
     let lower = message.to_ascii_lowercase();
-    let code = code(message, true);
+    let code = code(message);
     let by_code = CODES.iter().find(|known| Some(known.0) == code).map(|known| (known.1, known.2));
     let by_phrase =
         || PHRASES.iter().find(|known| lower.contains(known.0)).map(|known| (known.1, known.2));

@@ -98,6 +98,11 @@ impl Block {
         Node::new(line, Value::Object { fields, open: false })
     }
 
+    /// Whether it shows all metadata, although other lines may be missing.
+    pub(super) fn has_whole_metadata(&self) -> bool {
+        self.has("Metadata") && self.is_intact("Metadata")
+    }
+
     /// Whether it is the output of `nats stream state` or `nats consumer state`, which has no configuration.
     fn is_state_only(&self) -> bool {
         self.heading.is_some_and(|heading| heading.starts_with("State for"))

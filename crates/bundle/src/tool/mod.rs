@@ -15,6 +15,8 @@ mod health_report;
 mod jetstream_report;
 mod layout;
 mod lines;
+mod names;
+mod note;
 mod other;
 mod output;
 mod prompt;
@@ -29,6 +31,7 @@ mod value;
 
 use layout::Layout;
 use lines::Lines;
+pub use names::is_blanked;
 use output::Output;
 use prompt::Recent;
 use table::{Report, Table};
@@ -83,7 +86,7 @@ pub(crate) fn read(text: &str, reading: &mut Reading) {
         let Some(line) = lines.next() else { break };
         if let Some(table) = Table::take(from, &mut lines) {
             match REPORTS.iter().find(|report| report.fits(&table)) {
-                Some(report) => report.run(&table, &mut lines, &recent, &mut out),
+                Some(report) => report.run(table, &mut lines, &recent, &mut out),
                 None => other::table(&table, &recent, &mut out),
             }
         } else if let Some(block) = block::take(line, from, &mut lines, &recent, &mut lookout) {

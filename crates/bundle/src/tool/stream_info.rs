@@ -243,6 +243,17 @@ pub(super) fn remark_on_loss(stream: &str, lost: &str, line: u32, out: &mut Outp
     }
 }
 
+/// `Sealed` is printed only if it is true, and the limits of a stream cannot be judged without it.
+fn infer_unsealed(block: &Block, node: &mut Node) {
+    let is_shown =
+        block.has("Replicas") && block.has("Maximum Messages") && !block.gaps.contains(&0);
+    // Sealing a stream denies both.
+    let allows = |label| block.entry(label).is_some_and(|entry| entry.value == "true");
+    if !block.has("Sealed") && (is_shown || allows("Allows Purge") || allows("Allows Msg Delete")) {
+        put(node, "config.sealed", block.line, false);
+    }
+}
+
 fn read(block: &Block, out: &mut Output) {
     let mut node = block.document(out);
     let line = block.line;
@@ -258,9 +269,13 @@ fn read(block: &Block, out: &mut Output) {
     }
     cluster::finish(block, &mut node, !is_ambiguous);
     origins(block, &mut node, SOURCES);
-    if !node.is_open() {
-        put(&mut node, "config.name", line, name.as_str());
+    if !node.is_open() || block.has_whole_metadata() {
         node.set("config.metadata", block.metadata());
+    }
+    if node.is_open() {
+        infer_unsealed(block, &mut node);
+    } else {
+        put(&mut node, "config.name", line, name.as_str());
         if node.count("state.messages") == Some(0) && node.count("state.num_subjects").is_none() {
             put(&mut node, "state.num_subjects", line, 0_u64);
         }

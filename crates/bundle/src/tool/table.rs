@@ -5,6 +5,8 @@ use std::borrow::Cow;
 use super::MAX_ROWS;
 use super::field::Field;
 use super::lines::{Line, Lines, is_elision, is_one_of, squeezed};
+use super::names;
+use super::note::without_note;
 use super::output::Output;
 use super::prompt::Recent;
 use crate::pasted::{Node, RemarkKind};
@@ -32,20 +34,22 @@ impl Report {
 
     pub(super) fn run(
         &self,
-        table: &Table<'_>,
+        mut table: Table<'_>,
         lines: &mut Lines<'_>,
         recent: &Recent<'_>,
         out: &mut Output,
     ) {
         table.remark_on_damage(self.command, out);
-        (self.read)(table, lines, recent, out);
+        table.number_servers();
+        (self.read)(&table, lines, recent, out);
     }
 
     /// The next output, if it is this table. Then `lines` moves to its end.
     pub(super) fn take<'a>(&self, lines: &mut Lines<'a>, out: &mut Output) -> Option<Table<'a>> {
         let mut end = *lines;
-        let table = Table::take(*lines, &mut end).filter(|table| self.fits(table))?;
+        let mut table = Table::take(*lines, &mut end).filter(|table| self.fits(table))?;
         table.remark_on_damage(self.command, out);
+        table.number_servers();
         *lines = end;
         Some(table)
     }
@@ -89,6 +93,13 @@ pub(super) fn is_part(text: &str) -> bool {
     text.starts_with(BARS) || is_rule(text)
 }
 
+/// A row without the note after its right border.
+fn without_margin(text: &str) -> &str {
+    let row = text.trim_end_matches(|c| !BARS.contains(&c));
+    let is_noted = row.len() > 3 && without_note(text).len() <= row.len();
+    if is_noted { row } else { text }
+}
+
 /// The whole cells of a row, and whether the row has its right border.
 fn cells(line: Line<'_>) -> Option<(Vec<Cow<'_, str>>, bool)> {
     let bar = line.text.chars().next().filter(|c| BARS.contains(c))?;
@@ -107,6 +118,7 @@ impl<'a> Table<'a> {
         let mut table = Self { line: next?.number, ..Self::default() };
         let (mut after_rule, mut after_gap, mut last) = (false, false, table.line);
         while let Some(line) = next {
+            let line = Line { text: without_margin(line.text), ..line };
             let has_begun = line.number > table.line;
             if is_rule(line.text) {
                 let is_top = line.text.starts_with(TOPS) || (after_rule && !table.rows.is_empty());
@@ -194,6 +206,35 @@ impl<'a> Table<'a> {
         true
     }
 
+    /// Tells rows of servers with blanked names apart. The leader comes first and members that are not current last,
+    /// so that the numbers in the meta group match those in the summary, which lacks servers that are down.
+    fn number_servers(&mut self) {
+        let has_servers = self.column("Conns|Leader").is_some();
+        let column = self.column("Server|Connection Name");
+        let Some(column) = column.or_else(|| self.column("Name").filter(|_| has_servers)) else {
+            return;
+        };
+        let cells: Vec<&str> =
+            self.rows.iter().map(|row| row.cells.get(column).map_or("", |cell| cell)).collect();
+        let marked = names::unmarked(&cells);
+        let mut order: Vec<usize> = (0..cells.len()).collect();
+        order.sort_by_key(|&at| {
+            let cell = |name| self.cell(&self.rows[at], name);
+            let leads = marked[at].1 == "*" || matches!(cell("Leader"), Some("yes" | "true"));
+            (!leads, cell("Current") == Some("false"))
+        });
+        let mut numbered: Vec<String> = order.iter().map(|&at| marked[at].0.to_owned()).collect();
+        names::number(&mut numbered);
+        for (name, &at) in numbered.iter_mut().zip(&order) {
+            name.push_str(marked[at].1);
+        }
+        for (name, at) in numbered.into_iter().zip(order) {
+            if let Some(cell) = self.rows[at].cells.get_mut(column) {
+                *cell = name.into();
+            }
+        }
+    }
+
     /// Whether no row is missing.
     pub(super) fn is_whole(&self) -> bool {
         self.damage.is_none() && self.beyond.is_none()
@@ -249,7 +290,8 @@ impl<'a> Table<'a> {
         for field in fields {
             let cell = self.cell(row, field.names);
             if cell.is_some_and(|cell| {
-                field.apply(&mut node, cell, row.line).is_none() && !cell.is_empty()
+                let mut apply = |text| field.apply(&mut node, text, row.line);
+                apply(cell).or_else(|| apply(without_note(cell))).is_none() && !cell.is_empty()
             }) {
                 self.remark_on_row(command, row.line, out);
             }

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use super::LAYOUTS;
-use super::lines::{Lines, plain};
+use super::lines::{Lines, is_one_of, plain};
+use super::value::size;
 
 /// How many lines ahead it looks, blank ones included.
 const REACH: u32 = 128;
@@ -19,6 +20,11 @@ static LABELS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
 
 /// Whether a label of a field that is marked as telling has a value that proves it.
 pub(super) fn is_proof(label: &str, value: &str) -> bool {
+    if is_one_of("Storage|Memory", label) {
+        return value
+            .split_once(" of ")
+            .is_some_and(|(used, _)| used.ends_with('B') && size(used.trim_start()).is_some());
+    }
     !label.eq_ignore_ascii_case("Replica") || value.contains(" seen")
 }
 

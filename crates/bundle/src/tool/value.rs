@@ -91,6 +91,14 @@ pub(super) fn size(text: &str) -> Option<Value> {
     Some(Value::Rounded(Rounded { printed, low: u64::try_from(low).ok()?, high }))
 }
 
+/// `µs`, also as another code page shows it: `?s`, `Âµs`, `æs`.
+fn is_microseconds(unit: &str) -> bool {
+    let is_micro = |sign: &str| {
+        (1..=3).contains(&sign.chars().count()) && sign.chars().all(|c| c == '?' || !c.is_ascii())
+    };
+    unit == "us" || unit.strip_suffix('s').is_some_and(is_micro)
+}
+
 /// `703ms`, `27.70s`, `7d0h0m0s` or `1y2d`.
 pub(super) fn nanoseconds(text: &str) -> Option<i64> {
     const SECOND: u128 = 1_000_000_000;
@@ -101,7 +109,7 @@ pub(super) fn nanoseconds(text: &str) -> Option<i64> {
         let (unit, after) = after.split_at(after.find(is_number).unwrap_or(after.len()));
         let unit = match unit {
             "ns" => 1,
-            "µs" | "μs" | "us" => 1_000,
+            _ if is_microseconds(unit) => 1_000,
             "ms" => 1_000_000,
             "s" => SECOND,
             "m" => 60 * SECOND,

@@ -108,7 +108,7 @@ fn an_elided_leader_is_unknown_and_an_empty_one_is_none() {
         each_line(&text, |line| if line.contains("Leader:") { row } else { line }.to_owned())
     };
     let elided = only(&with_leader("[...]"));
-    assert_has(&elided, "cluster.leader=? state.messages=200 config.sealed=-");
+    assert_has(&elided, "cluster.leader=? state.messages=200 config.sealed=false");
     assert!(elided.is_open() && elided.get("cluster.replicas").unwrap().is_open());
     assert_remark(&with_leader("…"), RemarkKind::Partial, &["JOBS", "incomplete"]);
     assert_has(&only(&with_leader("Leader:")), "cluster.leader=-");

@@ -156,7 +156,9 @@ impl Comparison {
         for (name, value) in json.as_object().into_iter().flatten() {
             // A server outside a cluster names itself as the leader, which the tool does not print.
             let is_standalone = name == "cluster" && value["name"].is_null();
+            // The tool hides the metadata that servers add.
             if node.get(name).is_none()
+                && !name.starts_with("_nats.")
                 && !is_standalone
                 && !is_zero(value)
                 && !NOT_SHOWN.contains(&name.as_str())

@@ -48,6 +48,10 @@ impl RowCheck for ConsumerReplicaLag {
         }
         let (mut behind, mut facts) = (Vec::new(), Vec::new());
         for row in seen.row()?.below::<ConsumerPeer>() {
+            // Members that a saved document leaves out come last, and do not hide those that it shows.
+            if !behind.is_empty() && row.get(ConsumerPeer::NAME).is_err() {
+                break;
+            }
             let (name, lag) =
                 (seen.name_of(&row.get(ConsumerPeer::NAME)?), row.get(ConsumerPeer::LAG)?);
             // CONSUMER_001 tells of those that are silent.

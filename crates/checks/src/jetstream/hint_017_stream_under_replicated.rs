@@ -6,7 +6,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 use smol_str::SmolStr;
 
 use crate::check::Check;
-use crate::kit::{Bad, Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, member_count, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
@@ -46,8 +46,7 @@ impl RowCheck for StreamUnderReplicated {
     fn judge(stream: &Seen<'_, Stream>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
         let leader = stream.row()?;
         let configured = leader.get(stream::REPLICAS)?;
-        // The leader lists the others, whether they are online or not.
-        let count = 1 + leader.below::<StreamPeer>().count() as u64;
+        let count = member_count(&leader)?;
         if count >= configured {
             *past = None;
             return Ok(if configured < 2 { Outcome::NotApplicable } else { Outcome::Ok });

@@ -10,7 +10,7 @@ use crate::jetstream::late::Late;
 use crate::kit::{Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, YOUNG, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Judging, millis_between};
+use crate::verdict::{Judging, Reason, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_001",
@@ -56,7 +56,10 @@ impl RowCheck for StreamReplicaLag {
         let (mut late, mut hidden, mut peers) = (Vec::new(), None, 0);
         for peer in leader.below::<StreamPeer>() {
             peers += 1;
-            let server = peer.get(StreamPeer::NAME)?;
+            let Ok(server) = peer.get(StreamPeer::NAME) else {
+                hidden = hidden.or(Some(Reason::FieldUnseen.into()));
+                continue;
+            };
             let row = stream.of_server(&server).transpose()?;
             let behind = if let Some(row) = row {
                 last.saturating_sub(row.get(stream::LAST_SEQ)?)

@@ -6,7 +6,7 @@ use nats_hindsight_model::rows::tables::{Peer, Stream, StreamPeer, stream};
 use crate::check::Check;
 use crate::jetstream::count::differs;
 use crate::kit::monitor::{self, Key, Watch, Watched};
-use crate::kit::{Judged, ON_STREAMS, Outcome, Seen, scan};
+use crate::kit::{Judged, ON_STREAMS, Outcome, Seen, member_count, scan};
 use crate::report::Severity;
 use crate::verdict::Judging;
 
@@ -31,8 +31,7 @@ impl Watch for PeerExpect {
         &[stream::METADATA.declared(), StreamPeer::NAME.declared()];
 
     fn judge(stream: &Seen<'_, Stream>, expected: u64, (): &mut (), _: &Judging<'_>) -> Judged {
-        // The leader lists the others.
-        let count = 1 + stream.row()?.below::<StreamPeer>().count() as u64;
+        let count = member_count(&stream.row()?)?;
         if count == expected {
             return Ok(Outcome::Ok);
         }

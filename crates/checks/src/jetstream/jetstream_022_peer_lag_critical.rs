@@ -34,6 +34,10 @@ impl Watch for PeerLag {
     fn judge(stream: &Seen<'_, Stream>, most: u64, (): &mut (), _: &Judging<'_>) -> Judged {
         let mut late = Vec::new();
         for peer in stream.row()?.below::<StreamPeer>() {
+            // Members that a saved document leaves out come last, and do not hide those that it shows.
+            if !late.is_empty() && peer.get(StreamPeer::NAME).is_err() {
+                break;
+            }
             let lag = peer.get(StreamPeer::LAG)?;
             if lag > most {
                 let server = peer.get(StreamPeer::NAME)?;

@@ -43,6 +43,10 @@ impl Watch for PeerSeen {
         let group = lead.group(stream, at)?;
         let mut late = Vec::new();
         for peer in stream.row()?.below::<StreamPeer>() {
+            // Members that a saved document leaves out come last, and do not hide those that it shows.
+            if !late.is_empty() && peer.get(StreamPeer::NAME).is_err() {
+                break;
+            }
             let server = stream.name_of(&peer.get(StreamPeer::NAME)?);
             let active = peer.get(StreamPeer::ACTIVE)?;
             // A leader that never heard of it says 0, and 0 stays.

@@ -5,7 +5,7 @@ use nats_hindsight_model::rows::tables::{Stream, stream};
 use crate::kit::{Bad, Judged, Level, Open, Outcome, Seen};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Suspicion, Verb};
 
 /// How much of a limit a stream uses.
 pub(super) struct Limit {
@@ -26,10 +26,35 @@ impl Limit {
         open: &mut Open,
         at: &Judging<'_>,
     ) -> Judged {
+        self.by_policy(stream, near, open, at).or_else(|hidden| match self.most {
+            ..=0 => Ok(Outcome::NotApplicable),
+            _ => Err(hidden.suspecting(self.is_full.then(|| self.at_limit()))),
+        })
+    }
+
+    /// That the stream is full, where a saved document leaves out whether that does harm.
+    fn at_limit(&self) -> Suspicion {
+        let what = format!("at its limit of {}", self.unit);
+        let proof = "the whole output of `nats stream info` shows its retention and discard policy, which decide \
+                     whether messages are refused or lost";
+        Suspicion::new(Verb::BE, what, proof)
+    }
+
+    fn by_policy(
+        &self,
+        stream: &Seen<'_, Stream>,
+        near: &Threshold,
+        open: &mut Open,
+        at: &Judging<'_>,
+    ) -> Judged {
         let refuses = stream.get(stream::DISCARD)? == "new";
         let keeps_newest = !refuses && stream.get(stream::RETENTION)? == "limits";
-        let is_mirror = !stream.get(stream::MIRROR)?.is_empty();
         let above = u64::try_from(self.most).is_ok_and(|most| most > 0 && self.used > most);
+        // Up to the limit, being a mirror changes only the advice.
+        let is_mirror = match stream.get(stream::MIRROR) {
+            Err(_) if !above => false,
+            mirror => !mirror?.is_empty(),
+        };
         if stream.get(stream::SEALED)? {
             return Ok(Outcome::NotApplicable);
         }

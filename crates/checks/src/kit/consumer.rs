@@ -9,7 +9,7 @@ use nats_hindsight_model::intake::UNKNOWN_TIME;
 use nats_hindsight_model::rows::tables::{
     Consumer, ConsumerPeer, JetStream, Peer, Stream, consumer, jetstream, stream,
 };
-use nats_hindsight_model::rows::{Declared, Row};
+use nats_hindsight_model::rows::{Cell, Declared, Row};
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
@@ -176,7 +176,14 @@ fn entry(
         // A server that has just restarted names itself until it has joined the group again.
         let joined = configured < 2 || has_joined::<_, ConsumerPeer>(row, consumer::GROUP);
         let since = row.cell(consumer::LEADER_SINCE.declared());
-        Candidate { told, leads: joined && leader == Some(&told.server), leader, since }
+        let hides_leader = *row.cell(consumer::LEADER.declared()) == Cell::Other;
+        Candidate {
+            told,
+            leads: joined && leader == Some(&told.server),
+            leader,
+            hides_leader,
+            since,
+        }
     });
     let candidates: Vec<Candidate<'_>> = candidates.collect();
     let peers = rows.iter().flat_map(|(_, _, row)| row.below::<ConsumerPeer>());

@@ -59,6 +59,8 @@ pub(crate) struct Group {
     pub(crate) needed: u64,
     /// How many members the leader hears, itself included.
     pub(crate) heard: u64,
+    /// How many members a saved document leaves out.
+    pub(crate) unshown: u64,
     /// The members that the leader does not hear.
     pub(crate) silent: Vec<Silent>,
     /// Evidence for these.
@@ -80,12 +82,16 @@ impl Group {
         at: &Judging<'_>,
     ) -> Result<Self, Hidden> {
         let after_ms = at.settings.millis(&SILENT_AFTER);
-        let (mut listed, mut heard) = (0, 1);
+        let (mut listed, mut heard, mut unshown) = (0, 1, 0);
         let (mut silent, mut facts) = (Vec::new(), Vec::new());
         for row in seen.row()?.below::<P>() {
+            listed += 1;
+            if row.get(P::NAME).is_err() {
+                unshown += 1;
+                continue;
+            }
             let member = Member::of(&row)?;
             let answered = || seen.attendance().answered(&seen.name_of(&member.name));
-            listed += 1;
             if !member.is_silent(leads_ms >= after_ms, answered, after_ms) {
                 heard += 1;
                 continue;
@@ -97,13 +103,13 @@ impl Group {
                 for_ms: member.silent_ms(leads_ms),
             });
         }
-        if listed == 0 && T::configured(seen) > 1 {
+        if (listed == 0 && T::configured(seen) > 1) || (unshown > 0 && silent.is_empty()) {
             return Err(Reason::FieldUnseen.into());
         }
         silent.order_by(|a, b| a.name.cmp(&b.name));
         let (told, needed) = T::told(seen);
         let size = told.unwrap_or(0).max(listed + 1);
-        Ok(Self { size, needed: needed.unwrap_or(size / 2 + 1), heard, silent, facts })
+        Ok(Self { size, needed: needed.unwrap_or(size / 2 + 1), heard, unshown, silent, facts })
     }
 
     /// The names of the members that the leader does not hear.

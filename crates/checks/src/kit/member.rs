@@ -29,11 +29,12 @@ pub(crate) struct Member {
 impl Member {
     pub(super) fn of<P: Peer>(row: &Row<'_, P>) -> Result<Self, Hidden> {
         let current = row.get(P::CURRENT)?;
-        // The reports of the `nats` tool have no times. A leader calls a member current only while it hears it.
-        let active_ns =
-            row.get(P::ACTIVE).or_else(|missing| if current { Ok(0) } else { Err(missing) })?;
         // `nats consumer info` does not print it, and the time since the last word decides without it.
         let offline = row.get(P::OFFLINE).unwrap_or(false);
+        // The reports of the `nats` tool have no times. A leader calls a member current only while it hears it.
+        let active_ns = row
+            .get(P::ACTIVE)
+            .or_else(|missing| if current || offline { Ok(0) } else { Err(missing) })?;
         Ok(Self { name: row.get(P::NAME)?, current, offline, active_ns })
     }
 

@@ -174,6 +174,7 @@ impl Entity for JetStream {
         let entry = |(domain, mut told): (SmolStr, Vec<MetaMember>)| {
             told.order_by(|a, b| a.name().cmp(b.name()));
             let candidates = told.iter().map(|member| Candidate {
+                hides_leader: false,
                 told: &member.row,
                 leads: member.leader.as_ref() == Some(member.name()),
                 leader: member.leader.as_ref(),

@@ -79,7 +79,7 @@ pub(crate) use quorum::{Lead, explained, lost_quorum, quorum, silence, silent_me
 pub(crate) use routes::{Mesh, ON_ROUTES, Pair, RouteCheck, scan_routes};
 pub(crate) use rows::{scan, scan_both};
 pub(crate) use server::{ON_CLIENTS, ON_HEALTH, ON_SERVER_LOAD, ON_SERVERS, neighbours};
-pub(crate) use stream::ON_STREAMS;
+pub(crate) use stream::{ON_STREAMS, member_count};
 pub(crate) use user::{Login, ON_USERS, UserCheck, scan_users};
 
 use crate::report::Subject;

@@ -213,6 +213,9 @@ pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judgi
             if group.heard >= group.needed {
                 return Ok(Outcome::Ok);
             }
+            if group.heard + group.unshown >= group.needed {
+                return Err(Reason::FieldUnseen.into());
+            }
             let counts = (group.heard, group.size, group.needed);
             let bad = lost(&group.silent, counts, seen.attendance(), at);
             return bad.facts(group.facts).into();

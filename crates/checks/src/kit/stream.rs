@@ -248,6 +248,8 @@ pub(super) struct Candidate<'a> {
     /// Whether its server says that it leads.
     pub(super) leads: bool,
     pub(super) leader: Option<&'a SmolStr>,
+    /// Whether a saved document leaves out who leads, which does not mean that nobody does.
+    pub(super) hides_leader: bool,
     /// Since when it leads. The time is read only if several say that they do.
     pub(super) since: &'a Cell,
 }
@@ -262,6 +264,8 @@ fn candidates<'a>(stream: &'a streams::Stream, told: &'a [ToldRow]) -> Vec<Candi
             told,
             leads: replica.leads == Some(true) && (joined || alone),
             leader: replica.leader(),
+            hides_leader: row
+                .is_some_and(|row| *row.cell(stream::LEADER.declared()) == Cell::Other),
             since: row.map_or(&Cell::Absent, |row| row.cell(stream::LEADER_SINCE.declared())),
         }
     };
@@ -274,6 +278,7 @@ fn is_described(told: &ToldRow) -> bool {
         row.get(stream::MESSAGES).is_ok()
             || row.get(stream::REPLICAS).is_ok()
             || row.text(stream::LEADER).is_some_and(|leader| !leader.is_empty())
+            || row.below::<StreamPeer>().next().is_some()
     })
 }
 
@@ -281,6 +286,14 @@ fn is_described(told: &ToldRow) -> bool {
 /// do the reports of the `nats` tool, so listing the other members shows it as well.
 pub(super) fn has_joined<T: Table, P: Peer>(row: &Row<'_, T>, group: Column<T, SmolStr>) -> bool {
     row.text(group).is_some() || row.below::<P>().next().is_some()
+}
+
+/// How many members the row of a leader has: itself and those that it lists, whether they are online or not.
+pub(crate) fn member_count(leader: &Row<'_, Stream>) -> Result<u64, Hidden> {
+    // A member without a name stands for one that a saved document may have left out.
+    leader
+        .below::<StreamPeer>()
+        .try_fold(1, |count, peer| Ok(peer.get(StreamPeer::NAME).map(|_| count + 1)?))
 }
 
 /// How many members a row shows: those that it lists, and its own server unless that is among them.
@@ -303,6 +316,9 @@ pub(super) fn speaker(
     let leading: Vec<&Candidate<'_>> = candidates.iter().filter(|one| one.leads).collect();
     match leading[..] {
         [one] => Ok(one.told.clone()),
+        [] if !candidates.is_empty() && candidates.iter().all(|one| one.hides_leader) => {
+            Err(Reason::FieldUnseen.into())
+        }
         [] => {
             let is_told = |name: &SmolStr| candidates.iter().any(|one| one.told.server == *name);
             // A server that has just restarted names itself, and does not lead.

@@ -62,18 +62,20 @@ impl RowCheck for AckPendingBuildup {
         let (taken, waiting) = (row.get(consumer::ACK_PENDING)?, row.get(consumer::PENDING)?);
         let share = u128::from(taken) * 100 / u128::from(most);
         let is_near = waiting > 0 && share >= u128::from(at.settings.count(&SHARE));
-        let now = (row.get(consumer::DELIVERED_SEQ)?, row.get(consumer::ACKED)?);
-        let before = std::mem::replace(past, is_near.then_some(now));
+        let now = row.get(consumer::DELIVERED_SEQ).ok().zip(row.get(consumer::ACKED).ok());
+        let before = std::mem::replace(past, now.filter(|_| is_near));
         if !is_near {
             return Ok(Outcome::Ok);
-        } else if before == Some(now) && taken >= most {
+        } else if now.is_some() && before == now && taken >= most {
             return stalled(detail(taken, waiting)).columns(Self::COLUMNS[..CITED].to_vec()).into();
         } else if at.context.previous.is_none() {
             let is_at_limit = taken >= most && (most > BY_DESIGN || is_idle(&row, IDLE_MS));
             return Err(Hidden::from(Reason::FirstEpoch)
                 .suspecting(is_at_limit.then(|| at_limit(taken, waiting))));
         }
-        if most > BY_DESIGN {
+        if now.is_none() {
+            Err(Reason::FieldUnseen.into())
+        } else if most > BY_DESIGN {
             slow(detail(taken, waiting)).columns(Self::COLUMNS[..CITED].to_vec()).into()
         } else {
             Ok(Outcome::Ok)

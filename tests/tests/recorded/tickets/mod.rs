@@ -2,6 +2,7 @@
 //!
 //! The documents are recorded ones from `fixtures/tool` and `fixtures/bundles`. Their wrappings are composed.
 
+mod damaged;
 mod epochs;
 mod files;
 mod moments;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use jiff::Timestamp;
+pub(super) use nats_hindsight_bundle::is_blanked;
 use nats_hindsight_snapshot::Endpoint;
 
 use super::moment::short;
@@ -14,17 +15,6 @@ use crate::intake::problem::Problem;
 
 /// Stands for a server of which no document has the id or the name.
 pub(super) const UNKNOWN_SERVER: &str = "(unknown)";
-
-/// Whether a text stands in place of an id or a name that somebody removed.
-pub(super) fn is_blanked(text: &str) -> bool {
-    const WORDS: [&str; 6] = ["redacted", "removed", "hidden", "masked", "censored", "snip"];
-    let word = text.trim_matches(|c: char| !c.is_alphanumeric()).to_ascii_lowercase();
-    let is_filler = word.len() > 2 && word.bytes().all(|byte| byte == b'x');
-    word.is_empty()
-        || is_filler
-        || WORDS.contains(&word.as_str())
-        || text.starts_with('<') && text.ends_with('>')
-}
 
 /// Forgets ids and names that were blanked, and gives each document what others with the same id say of its server.
 pub(super) fn share_by_id(pieces: &mut [Piece]) {

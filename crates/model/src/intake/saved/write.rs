@@ -5,9 +5,12 @@ use nats_hindsight_bundle::pasted::{Node, Value};
 use nats_hindsight_snapshot::Endpoint;
 
 use super::UNKNOWN_TIME;
-use super::merge::value_at;
+use super::merge::{object_at, value_at};
 use crate::rows::{Absent, TableKind, Type, UNKNOWN_BLOCK, tables};
 use crate::settings::SETTINGS;
+
+/// Most replicas that a stream or consumer can be configured with.
+const MAX_REPLICAS: u64 = 5;
 
 /// Which of the numbers that print the same is taken for a rounded one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -88,9 +91,15 @@ pub(super) fn mark_unknown(reply: &mut Node, endpoint: &Endpoint) {
 }
 
 fn mark_row(row: &mut Node, table: TableKind) {
-    for group in ["cluster", "meta_cluster"] {
-        let size = row.count("config.num_replicas").or(row.count("meta_cluster.cluster_size"));
-        row.get_mut(group).into_iter().for_each(|group| mark_group(group, size));
+    let size = row.count("config.num_replicas").filter(|&size| size > 0);
+    if let Some(group) = row.get_mut("cluster") {
+        mark_leader(group);
+        fill_replicas(group, size);
+    }
+    let size = row.count("meta_cluster.cluster_size");
+    if let Some(group) = row.get_mut("meta_cluster") {
+        mark_leader(group);
+        drop_cut_members(group, size);
     }
     for column in tables::columns(table).iter().filter(|column| !column.path.is_empty()) {
         if column.absent == Absent::Zero || column.of == Type::Presence {
@@ -111,12 +120,31 @@ fn mark_row(row: &mut Node, table: TableKind) {
     }
 }
 
-/// A part of the replicas would look like a smaller group, and a leader that was cut off like an election.
-fn mark_group(group: &mut Node, size: Option<u64>) {
+/// A leader that was cut off would look like an election.
+fn mark_leader(group: &mut Node) {
     let follows = ["replicas", "cluster_size"].iter().any(|field| group.get(field).is_some());
     if group.is_open() && !follows && group.get("leader").is_none() {
         group.set("leader", value_at(group, Value::Unknown));
     }
+}
+
+/// A part of the replicas would look like a smaller group, so each one that may be missing gets an entry of which
+/// nothing is known, not even the name.
+fn fill_replicas(group: &mut Node, size: Option<u64>) {
+    if group.is_open() && group.get("replicas").is_none() && size > Some(1) {
+        group.set("replicas", value_at(group, Value::List { items: Vec::new(), open: true }));
+    }
+    let unshown = object_at(group);
+    if let Some(Value::List { items, open: true }) =
+        group.get_mut("replicas").map(|it| &mut it.value)
+    {
+        let followers = size.unwrap_or(MAX_REPLICAS).min(MAX_REPLICAS) - 1;
+        items.extend((items.len() as u64..followers).map(|_| unshown.clone()));
+    }
+}
+
+/// A part of the meta group would look like a smaller one.
+fn drop_cut_members(group: &mut Node, size: Option<u64>) {
     let is_cut = |list: &Node| {
         list.is_open() && size.is_none_or(|size| list.items().len() as u64 + 1 < size)
     };

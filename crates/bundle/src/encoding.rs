@@ -12,13 +12,20 @@ const SAMPLE: usize = 512;
 /// Bytes in a row that show a change of encoding in files that were joined.
 const RUN: usize = 14;
 
+/// The upper halves of the OEM code pages, which `encoding_rs` does not have.
+pub(crate) const CP437: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐\
+    └┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u{a0}";
+pub(crate) const CP850: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐\
+    └┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u{ad}±‗¾¶§÷¸°¨·¹³²■\u{a0}";
+
 /// A decoded file.
 #[derive(Clone, Debug)]
 pub struct Decoded<'a> {
     /// The text, without a byte order mark at its start.
     pub text: Cow<'a, str>,
     /// The first line, counted from 1, whose bytes are valid in no Unicode encoding. Such bytes are read as
-    /// Windows-1252, which is a guess: the file does not name its code page.
+    /// Windows-1252, or as code page 850 if they show the borders of a table. Either is a guess: the file does not
+    /// name its code page.
     pub guessed_at: Option<usize>,
 }
 
@@ -58,6 +65,9 @@ impl<'a> Decoded<'a> {
         if let Some(text) = utf8(bytes) {
             return self.push(text.into());
         }
+        if is_oem(bytes) {
+            return self.push_oem(bytes);
+        }
         // Files that were joined may mix encodings, so the valid parts stay UTF-8.
         let text = self.text.to_mut();
         for chunk in bytes.utf8_chunks() {
@@ -68,6 +78,29 @@ impl<'a> Decoded<'a> {
             }
         }
     }
+
+    /// Decides line by line, because pairs of border characters such as `─┤` happen to be valid UTF-8.
+    fn push_oem(&mut self, bytes: &[u8]) {
+        let page: Vec<char> = ('\0'..='\x7f').chain(CP850.chars()).collect();
+        let text = self.text.to_mut();
+        for line in bytes.split_inclusive(|byte| *byte == b'\n') {
+            if let Some(line) = utf8(line) {
+                text.push_str(line);
+            } else {
+                self.guessed_at.get_or_insert_with(|| text.matches('\n').count() + 1);
+                text.extend(line.iter().map(|byte| page[usize::from(*byte)]));
+            }
+        }
+    }
+}
+
+/// Whether bytes have `────`, ` │ ` or a number of `µs` as a Windows console encodes them. Code pages 437 and 850
+/// agree on these and on the common accented letters.
+pub(crate) fn is_oem(bytes: &[u8]) -> bool {
+    let find = |sign: &'static [u8]| memchr::memmem::find_iter(bytes, sign);
+    find(b"\xc4\xc4\xc4\xc4").next().is_some()
+        || find(b" \xb3 ").nth(1).is_some()
+        || find(b"\xe6s").any(|at| bytes[..at].last().is_some_and(u8::is_ascii_digit))
 }
 
 /// Whether bytes begin with ASCII text in one byte for each character.

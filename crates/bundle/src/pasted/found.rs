@@ -34,6 +34,11 @@ impl Found {
         self.count() > self.max_documents
     }
 
+    /// Whether there is neither a document nor a remark.
+    pub(super) fn is_empty(&self) -> bool {
+        self.reading.documents.is_empty() && self.reading.remarks.is_empty()
+    }
+
     pub(super) fn count(&self) -> usize {
         self.reading.documents.len()
     }

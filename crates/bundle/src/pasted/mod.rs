@@ -3,10 +3,12 @@
 //!
 //! `unwrap` removes what terminals, mail and browsers add, and keeps every line at its number. `json` finds the JSON
 //! in the result and repairs it, `recognise` decides what each value is, and `tool` reads the text output of `nats`.
-//! `others` names what is left. Every step takes linear time.
+//! `others` names what is left, and `missed` notices evidence that no reader took. Every step takes linear time.
 
+mod embedded;
 mod found;
 mod json;
+mod missed;
 mod others;
 mod reading;
 mod recognise;
@@ -29,14 +31,14 @@ pub const MAX_DEPTH: usize = 64;
 /// Most remarks about one text. One more says that there were too many.
 pub const MAX_REMARKS: usize = 1000;
 
+/// A line that was joined to the one before it. It keeps the numbers of later lines, and unlike a blank line it does
+/// not separate two outputs.
+pub(crate) const JOINED_LINE: &str = "\r\n";
+
 /// Reads a file of text in any encoding. Limit `max_entries` applies to the number of documents.
 pub fn read(bytes: &[u8], limits: &Limits) -> Reading {
     let decoded = crate::encoding::decode(bytes);
     let mut found = Found::new(limits);
-    if let Some(line) = decoded.guessed_at {
-        let text = "The text is neither UTF-8 nor UTF-16; Windows-1252 was assumed.";
-        found.remark(RemarkKind::Note, u32::try_from(line).unwrap_or(u32::MAX), text);
-    }
     if others::is_own_page(&decoded.text) {
         found.other(Other::OwnOutput);
         return found.finish();
@@ -49,6 +51,13 @@ pub fn read(bytes: &[u8], limits: &Limits) -> Reading {
     }
     if !rest.is_empty() {
         crate::tool::read(&text, &mut found.reading);
+        missed::find(&rest, &mut found);
+    }
+    // The code page of a text that gave nothing is of no interest.
+    if let Some(line) = decoded.guessed_at.filter(|_| !found.is_empty()) {
+        let page = if crate::encoding::is_oem(bytes) { "code page 850" } else { "Windows-1252" };
+        let text = format!("The text is neither UTF-8 nor UTF-16; {page} was assumed.");
+        found.remark(RemarkKind::Note, u32::try_from(line).unwrap_or(u32::MAX), text);
     }
     found.finish()
 }

@@ -4,7 +4,7 @@ use nats_hindsight_snapshot::json::Cursor;
 
 use super::{Found, Other, RemarkKind, breaks};
 
-const MONITORING: &str =
+pub(super) const MONITORING: &str =
     "Save the JSON itself, for example with `curl -o varz.json http://HOST:8222/varz`.";
 const POWERSHELL: &str =
     "Save the JSON itself, for example with `curl.exe -o varz.json http://HOST:8222/varz`.";

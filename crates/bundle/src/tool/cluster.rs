@@ -113,7 +113,7 @@ pub(super) fn is_all(block: &Block) -> bool {
 }
 
 /// Stands for the name of a stream or consumer whose heading is missing.
-pub(super) fn placeholder(node: &Node) -> String {
+pub(crate) fn placeholder(node: &Node) -> String {
     node.text("cluster.raft_group")
         .map_or_else(|| unnamed(node.line), |group| format!("(unnamed, group {group})"))
 }

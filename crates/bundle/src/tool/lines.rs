@@ -33,12 +33,13 @@ impl<'a> Lines<'a> {
     }
 
     pub(super) fn next(&mut self) -> Option<Line<'a>> {
-        let previous = self.number;
+        let mut previous = self.number;
         while !self.rest.is_empty() {
             let end = memchr::memchr(b'\n', self.rest.as_bytes());
             let (line, rest) = self.rest.split_at(end.map_or(self.rest.len(), |end| end + 1));
             self.rest = rest;
             self.number = self.number.saturating_add(1);
+            previous = previous.saturating_add(u32::from(line == crate::pasted::JOINED_LINE));
             let text = without_fence(line.trim());
             if !text.is_empty() {
                 return Some(Line {

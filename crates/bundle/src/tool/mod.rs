@@ -27,6 +27,7 @@ mod table;
 mod telling;
 mod value;
 
+pub(crate) use cluster::placeholder;
 use layout::Layout;
 use lines::Lines;
 use output::Output;

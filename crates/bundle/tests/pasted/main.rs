@@ -6,5 +6,6 @@ mod bad_input;
 mod others;
 mod recognising;
 mod repair;
+mod reshaped;
 mod support;
 mod wrapping;

@@ -8,3 +8,4 @@ mod properties;
 mod recorded;
 mod remarks;
 mod support;
+mod wrapped;

@@ -34,7 +34,7 @@ fn beside_healthy(name: &str, bytes: &[u8]) -> Files {
 }
 
 /// What became of each file, by the end of its path.
-fn states(judged: &Judged) -> BTreeMap<&str, FileState> {
+pub(super) fn states(judged: &Judged) -> BTreeMap<&str, FileState> {
     let files = judged.report.inputs.iter().flat_map(Input::files);
     files.map(|file| (file.path.rsplit(['/', ' ']).next().unwrap(), file.outcome.state)).collect()
 }

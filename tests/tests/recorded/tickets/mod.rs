@@ -6,6 +6,7 @@ mod epochs;
 mod files;
 mod moments;
 mod tool;
+mod wrapped;
 
 use std::collections::BTreeSet;
 use std::fs;

@@ -9,7 +9,7 @@ use super::sequence::{Sequence, is_punctuation};
 use super::token::{key_length, string_length};
 use super::{Fields, View, flattened, remarks};
 use crate::pasted::recognise::{self, Context, Outcome};
-use crate::pasted::{Found, Kind, MAX_TREE, Node, breaks, holds};
+use crate::pasted::{Found, Kind, MAX_TREE, Node, breaks, holds, unwrap};
 
 /// Most bytes before a value in which its command or its indentation is looked for.
 const LOOK_BACK: usize = 256;
@@ -41,7 +41,8 @@ pub(in crate::pasted) fn scan<'a>(text: &'a str, found: &mut Found) -> Vec<(u32,
 /// Reads the JSON in the text of a string, which lies on one line of the file.
 pub(in crate::pasted) fn unescape(text: &str, line: u32, escapes: usize, found: &mut Found) {
     if escapes < MAX_ESCAPES {
-        Scan::new(&text.replace(['\n', '\r'], " "), line, escapes + 1, found).run();
+        let text = text.replace(['\n', '\r'], " ");
+        Scan::new(&unwrap::restore_numbers(&text).unwrap_or(text), line, escapes + 1, found).run();
     }
 }
 

@@ -32,7 +32,7 @@ const VARZ: [&str; 18] = [
 ];
 
 /// Keys that hardly any other program uses.
-const TELLING: [&str; 22] = [
+pub(in crate::pasted) const TELLING: [&str; 22] = [
     "server_id",
     "slow_consumers",
     "slow_consumer_stats",
@@ -79,7 +79,7 @@ pub(super) fn endpoint(fields: &Fields<'_>, is_headless: bool) -> Option<Endpoin
         {
             Endpoint::STATSZ
         } else if fields.has_any(&["meta_cluster", "account_details"])
-        || (fields.has(&["server_id"]) && fields.inner("config").has_any(&["max_storage", "max_memory"]))
+        || (fields.has_any(&["server_id", "storage", "memory"]) && fields.inner("config").has_any(&["max_storage", "max_memory"]))
         // The end of an item of `account_details` has these keys too.
         || (fields.count(&usage) >= 3 && !fields.has_any(&["name", "stream_detail"]) && (!is_headless || fields.has(&["server_id"])))
         {

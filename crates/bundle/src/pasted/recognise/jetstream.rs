@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{Context, Outcome, account, add, error, fragment, note, shortened};
 use crate::pasted::json::{Fields, View};
-use crate::pasted::{Found, Kind, RemarkKind};
+use crate::pasted::{Found, Kind, Node, RemarkKind};
 
 /// Most names in a remark.
 const MAX_NAMES: usize = 10;
@@ -24,6 +24,10 @@ const SUBJECTS: [(&str, &str); 10] = [
     ("consumer_list_response", "$JS.API.CONSUMER.LIST"),
     ("consumer_names_response", "$JS.API.CONSUMER.NAMES"),
 ];
+
+/// The keys of the state of a consumer.
+const PROGRESS: [&str; 5] =
+    ["delivered", "ack_floor", "num_ack_pending", "num_pending", "num_redelivered"];
 
 const STREAM_STATE: &str = "`nats stream info STREAM --json` shows the state of a stream.";
 const CONSUMER_STATE: &str =
@@ -83,7 +87,35 @@ pub(super) fn read(
         let text = "This is a NATS advisory or API response that no check reads.";
         return Some(if view.is_open() { Outcome::Unusable } else { note(view, text, found) });
     }
-    (context.depth == 0 && !context.is_headless).then(|| configuration(view, fields, found))?
+    (context.depth == 0 && !context.is_headless).then_some(())?;
+    unnamed(view, fields, found).or_else(|| configuration(view, fields, found))
+}
+
+/// Reads a selection that has the Raft group of a stream or consumer but not its name, as `jq .cluster` and
+/// `jq '{cluster, state}'` make.
+fn unnamed(view: View<'_>, fields: &Fields<'_>, found: &mut Found) -> Option<Outcome> {
+    let is_group = |group: &Fields<'_>| {
+        let name = group.text("raft_group");
+        let has_peers = group.first_of("replicas").has(&["name", "current", "active"]);
+        !group.has(&["cluster_size"])
+            && group.has_any(&["leader", "replicas"])
+            && name.map_or(has_peers, |name| name.starts_with("S-") || name.starts_with("C-"))
+    };
+    let is_bare = is_group(fields);
+    if view.is_open() || !(is_bare || is_group(&fields.inner("cluster"))) {
+        return None;
+    }
+    let mut tree = view.tree()?;
+    if is_bare {
+        let group = std::mem::replace(&mut tree, Node::object(view.line(), true));
+        tree.set("cluster", group);
+    }
+    tree.set("name", Node::new(tree.line, crate::tool::placeholder(&tree).as_str()));
+    let is_consumer = fields.has_any(&PROGRESS)
+        || tree.text("cluster.raft_group").is_some_and(|group| group.starts_with("C-"));
+    let shape =
+        if is_consumer { (Kind::Consumer, "consumer info") } else { (Kind::Stream, "stream info") };
+    Some(fragment::part(tree, shape, true, found))
 }
 
 /// The kind of a stream, a consumer or an account that has a name and something to judge.
@@ -95,9 +127,8 @@ fn asset(fields: &Fields<'_>) -> Option<(Kind, &'static str)> {
     let is_named = has_name || config.text("name").is_some();
     let cluster = fields.inner("cluster");
     let group = cluster.text("raft_group").unwrap_or_default();
-    let progress = ["delivered", "ack_floor", "num_ack_pending", "num_pending", "num_redelivered"];
     let is_live = fields.has_any(&["created", "cluster"]);
-    if fields.count(&progress) >= 2
+    if fields.count(&PROGRESS) >= 2
         || (is_live && config.has(&["ack_policy"]))
         || group.starts_with("C-")
         || (fields.has(&["stream_name", "created"]) && has_name)

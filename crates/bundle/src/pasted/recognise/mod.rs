@@ -5,10 +5,10 @@ mod fragment;
 mod jetstream;
 mod reply;
 
-pub(super) use fragment::field_of;
+pub(super) use fragment::{TELLING, field_of};
 
 use super::json::{self, Fields, View};
-use super::{Document, Found, Kind, Node, Other, RemarkKind, others};
+use super::{Document, Found, Kind, Node, Other, RemarkKind, embedded, others};
 
 /// Most levels of objects and lists around a reply that are searched.
 const MAX_WRAPPERS: usize = 6;
@@ -105,11 +105,14 @@ fn wrapped(value: View<'_>, context: Context, found: &mut Found) -> Outcome {
             outcome = outcome.max(wrapped(item, context, found));
             true
         });
-    } else if let Some(text) =
-        value.text().filter(|text| text.contains('{') && text.contains("\":"))
-    {
+    } else if let Some(text) = value.text() {
         let before = found.count();
-        json::unescape(&text, value.line(), context.escapes, found);
+        if text.contains('{') && text.contains("\":") {
+            json::unescape(&text, value.line(), context.escapes, found);
+        }
+        if text.contains('\n') && embedded::read(&text, value.line(), found) {
+            outcome = Outcome::Named;
+        }
         if found.count() > before {
             outcome = Outcome::Read;
         }

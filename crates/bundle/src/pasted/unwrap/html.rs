@@ -1,5 +1,6 @@
 //! Takes the text out of a saved web page, or out of the `<pre>` blocks of another text.
 
+use super::markup::is_caption;
 use super::{around_strings, lines};
 use crate::pasted::{breaks, holds};
 
@@ -29,33 +30,45 @@ const OPENINGS: [&str; 9] =
 
 /// What shows that the lines of a page matter: output of the `nats` tool, mail quoting, or an elision.
 const LAID_OUT: [&str; 9] =
-    ["│", "&#9474;", "+--", "Information", "nats: ", ">&gt;", "...", "…", ">//"];
+    ["│", "&#9474;", "+--", "nformation", "nats: ", ">&gt;", "...", "…", ">//"];
 
 pub(super) fn to_text(text: &str) -> Option<String> {
     memchr::memchr2(b'<', b'&', text.as_bytes())?;
     let is_excerpt = tag_name(text.trim_start()).is_some_and(|name| is_one_of(name, &OPENINGS));
-    // Quotes as entities, or breaks as tags, where JSON has them.
+    // Quotes and indentation as entities, or breaks as tags, where JSON and the tool have them.
     let is_markup = || {
-        ["&quot;:", "&#34;:", "{<br"]
+        ["&quot;:", "&#34;:", "{<br", "│<br", "&nbsp;&nbsp;", "&nbsp; &nbsp;", ":<br><br>"]
             .iter()
             .any(|sign| outside_strings(text, sign).next().is_some())
     };
     if (is_excerpt && !holds(text, "```")) || is_markup() {
         return Some(strip(text));
     }
-    let (mut plain, mut copied) = (String::new(), 0);
+    let (mut plain, mut copied, mut was_tall) = (String::new(), 0, false);
     let has_block = ["<pre", "<html", "<HTML", "<code"].iter().any(|tag| holds(text, tag));
     for start in has_block.then(|| outside_strings(text, "<"))? {
         let name = tag_name(&text[start..])
             .filter(|name| start >= copied && is_one_of(name, &["pre", "html", "code"]));
         if let Some(name) = name {
             let end = start + through(&text[start..], &format!("</{name}>"));
-            plain.push_str(&text[copied..start]);
-            plain.push_str(&strip(&text[start..end]));
-            copied = end;
+            let block = strip(&text[start..end]);
+            let is_tall = block.contains('\n');
+            plain.push_str(between(&text[copied..start], was_tall, is_tall));
+            plain.push_str(&block);
+            (copied, was_tall) = (end, is_tall);
         }
     }
-    (copied > 0).then(|| plain + &text[copied..])
+    (copied > 0).then(|| plain + between(&text[copied..], was_tall, false))
+}
+
+/// The text between blocks, without the captions and tags that share a line with a block of several lines.
+fn between(mut text: &str, after_tall: bool, before_tall: bool) -> &str {
+    let first = text.find('\n').unwrap_or(text.len());
+    if after_tall && is_caption(&text[..first]) {
+        text = &text[first..];
+    }
+    let last = text.rfind('\n').map_or(0, |at| at + 1);
+    if before_tall && is_caption(&text[last..]) { &text[..last] } else { text }
 }
 
 /// The places where a text stands outside of JSON strings.
@@ -97,7 +110,8 @@ fn tag_name(text: &str) -> Option<&str> {
 /// if the layout matters does it become a line break, and then the numbers are those on the screen.
 fn strip(html: &str) -> String {
     let (mut text, mut rest) = (String::with_capacity(html.len()), html);
-    let needs_lines = LAID_OUT.iter().any(|sign| holds(html, sign));
+    let has_json = ["\":", "&quot;:", "&#34;:", "{"].iter().any(|sign| holds(html, sign));
+    let needs_lines = !has_json || LAID_OUT.iter().any(|sign| holds(html, sign));
     while let Some(at) = memchr::memchr2(b'<', b'&', rest.as_bytes()) {
         text.push_str(&rest[..at]);
         rest = &rest[at..];
@@ -120,13 +134,13 @@ fn strip(html: &str) -> String {
     text + rest
 }
 
-/// Whether only closing tags follow on this line of the file.
+/// Whether only closing tags follow before a line break of the file.
 fn is_at_line_end(mut rest: &str) -> bool {
     for _ in 0..8 {
         let Some(name) = tag_name(rest).filter(|name| name.starts_with('/')) else { break };
         rest = rest.get(name.len() + 2..).unwrap_or_default();
     }
-    rest.is_empty() || rest.starts_with('\n')
+    rest.starts_with('\n')
 }
 
 /// The name and the length of the tag, comment, script or style at the start of a text.

@@ -40,6 +40,44 @@ pub(super) fn plain_characters(text: &str) -> Option<String> {
     })
 }
 
+/// Whether a text beside a marker can be dropped, because it is no part of JSON or of a table.
+pub(super) fn is_caption(text: &str) -> bool {
+    !text.contains(['{', '}', '│']) && !text.contains("\":")
+}
+
+/// Removes the words that share a line with the first or the last line of a code block, as chat programs allow, and
+/// the tags of a collapsed section.
+pub(super) fn remove_captions(text: &str) -> Option<String> {
+    const MARKERS: [&str; 3] = ["```", "{code}", "{noformat}"];
+    if !MARKERS.iter().chain(&["</summary>"]).any(|sign| holds(text, sign)) {
+        return None;
+    }
+    let mut in_block = false;
+    change_lines(text, |line| {
+        let summary = line.split_once("</summary>").filter(|(before, _)| is_caption(before));
+        let line = summary.map_or(line, |(_, rest)| rest);
+        let line = line.strip_suffix("</details>").unwrap_or(line);
+        let count = |marker: &str| -> usize {
+            around_strings(line).map(|(outside, _)| outside.matches(marker).count()).sum()
+        };
+        let marker =
+            MARKERS.iter().find(|marker| line.contains(**marker) && count(marker) % 2 == 1);
+        let Some(marker) = marker else {
+            in_block |= line.contains("{code:");
+            return Some(line.into());
+        };
+        in_block = !in_block;
+        let (before, after) = line.split_at(line.rfind(marker)?);
+        let (start, after) = (before.len(), &after[marker.len()..]);
+        // If the opening marker was cut off, the closing one looks like it, but has nothing behind it.
+        Some(match in_block {
+            true if is_caption(before) && !after.trim().is_empty() => line[start..].into(),
+            false if is_caption(after) && !before.trim().is_empty() => before.into(),
+            _ => line.into(),
+        })
+    })
+}
+
 /// Removes the markers of Markdown and Jira code blocks at the start and the end of lines.
 pub(super) fn remove_fences(text: &str) -> Option<String> {
     if !["`", "~~~", "{code", "{noformat"].iter().any(|sign| holds(text, sign)) {

@@ -4,19 +4,23 @@
 //! Characters that JSON may hold in a string are changed only outside of strings. Prompts, HTTP headers and prose
 //! stay, because the readers pass over them.
 
+mod ascii;
 mod console;
 mod folded;
 mod html;
 mod markup;
 mod meter;
+mod numbers;
 mod prefix;
 mod terminal;
 mod transport;
 
 use std::borrow::Cow;
 
+pub(super) use numbers::restore as restore_numbers;
+
 /// The steps, from the outermost wrapping to the innermost.
-const STEPS: [fn(&str) -> Option<String>; 14] = [
+const STEPS: [fn(&str) -> Option<String>; 20] = [
     transport::docker_records,
     console::repair,
     terminal::remove_sequences,
@@ -27,10 +31,16 @@ const STEPS: [fn(&str) -> Option<String>; 14] = [
     terminal::remove_visible_colours,
     prefix::remove_known,
     prefix::remove_repeated,
+    prefix::remove_numbers,
+    prefix::remove_comment_signs,
     meter::remove,
+    markup::remove_captions,
     markup::remove_fences,
+    ascii::redraw_borders,
+    ascii::restore_micro,
     transport::markdown_escapes,
     folded::unfold,
+    numbers::restore,
 ];
 
 pub(super) fn clean(text: Cow<'_, str>) -> Cow<'_, str> {

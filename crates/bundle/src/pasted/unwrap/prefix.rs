@@ -1,4 +1,5 @@
-//! Removes what stands in front of each line: mail quoting, timestamps and the names of containers.
+//! Removes what stands in front of each line: mail quoting, timestamps, the names of containers, line
+//! numbers and comment signs.
 
 use super::{change_lines, lines};
 use crate::pasted::behind;
@@ -112,4 +113,59 @@ fn without<'a>(line: &'a str, prefix: &str) -> Option<&'a str> {
     let is_number = |byte: u8| byte.is_ascii_digit() || byte == b' ';
     let is_like = |(a, b): (u8, u8)| a == b || (is_number(a) && is_number(b));
     line.bytes().zip(prefix.bytes()).all(is_like).then(|| line.get(prefix.len()..))?
+}
+
+/// Removes the line numbers of `cat -n`, `nl`, `grep -n` and editors, from three consecutive ones onwards.
+pub(super) fn remove_numbers(text: &str) -> Option<String> {
+    let (mut following, mut last) = (lines(text), None);
+    change_lines(text, |line| {
+        following.next();
+        let Some((number, rest)) = numbered(line) else {
+            last = last.filter(|_| line.trim_ascii().is_empty());
+            return None;
+        };
+        let begins_run = || {
+            let filled = following.clone().map(str::trim_ascii).filter(|line| !line.is_empty());
+            let numbers = filled.take(2).map(|line| Some(numbered(line)?.0));
+            numbers.eq([number.checked_add(1), number.checked_add(2)])
+        };
+        last = (last.is_some_and(|last| number > last) || begins_run()).then_some(number);
+        last.map(|_| rest.into())
+    })
+}
+
+fn numbered(line: &str) -> Option<(u32, &str)> {
+    let line = line.trim_ascii_start();
+    let (digits, rest) = line.split_at(line.bytes().take_while(u8::is_ascii_digit).count());
+    Some((digits.parse().ok()?, spaced(rest).or_else(|| rest.strip_prefix([':', '-']))?))
+}
+
+/// Removes `#` or `//` from a run of lines that holds output of the `nats` tool. Other comments stay, because in
+/// JSON they mark what was left out.
+pub(super) fn remove_comment_signs(text: &str) -> Option<String> {
+    fn commented(line: &str) -> Option<&str> {
+        let line = line.trim_ascii();
+        let rest = line.strip_prefix('#').or_else(|| line.strip_prefix("//"))?;
+        spaced(rest).or_else(|| rest.starts_with(|c: char| !c.is_ascii()).then_some(rest))
+    }
+    let is_output = |line: &str| {
+        let label = line.strip_prefix("    ").and_then(|line| line.trim_start().split_once(": "));
+        line.starts_with(['│', '|'])
+            || line.starts_with("???")
+            || label.is_some_and(|(label, _)| label.starts_with(|c: char| c.is_ascii_uppercase()))
+    };
+    let (mut following, mut run) = (lines(text), None);
+    change_lines(text, |line| {
+        let from = following.clone();
+        following.next();
+        let Some(rest) = commented(line) else {
+            run = run.filter(|_| line.trim_ascii().is_empty());
+            return None;
+        };
+        let is_tool = *run.get_or_insert_with(|| {
+            let filled = from.filter(|line| !line.trim_ascii().is_empty());
+            filled.map_while(commented).filter(|line| is_output(line)).nth(1).is_some()
+        });
+        is_tool.then_some(rest.into())
+    })
 }

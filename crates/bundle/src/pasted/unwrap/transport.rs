@@ -4,12 +4,24 @@ use nats_hindsight_snapshot::json::Cursor;
 
 use super::{change_lines, lines};
 use crate::encoding::decode;
-use crate::pasted::holds;
+use crate::pasted::{JOINED_LINE, holds};
+
+const HEADER: &str = "Content-Transfer-Encoding: ";
+
+/// `──`, which shows the encoding of a body that was copied without its headers.
+const ENCODED_BORDER: &str = "=E2=94=80=E2=94=80";
 
 /// Decodes a saved mail from the header that names the encoding. The breaks of joined lines follow them.
 pub(super) fn quoted_printable(text: &str) -> Option<String> {
-    let start =
-        memchr::memmem::find(text.as_bytes(), b"\nContent-Transfer-Encoding: quoted-printable")?;
+    let is_header = |at: &usize| {
+        let name = at.checked_sub(HEADER.len()).and_then(|start| text.get(start..*at));
+        name.is_some_and(|name| name.eq_ignore_ascii_case(HEADER))
+    };
+    let start = ["quoted-printable", "Quoted-Printable", "QUOTED-PRINTABLE"]
+        .iter()
+        .filter_map(|name| memchr::memmem::find_iter(text.as_bytes(), name).find(is_header))
+        .min()
+        .or_else(|| holds(text, ENCODED_BORDER).then_some(0))?;
     let (mut bytes, mut owed) = (text.as_bytes()[..start].to_vec(), 0);
     for line in lines(&text[start..]) {
         let joined = line.strip_suffix("=\n");
@@ -23,7 +35,7 @@ pub(super) fn quoted_printable(text: &str) -> Option<String> {
         if joined.is_some() {
             owed += 1;
         } else {
-            bytes.extend(std::iter::repeat_n(b'\n', std::mem::take(&mut owed)));
+            bytes.extend(JOINED_LINE.repeat(std::mem::take(&mut owed)).bytes());
         }
     }
     Some(decode(&bytes).text.into_owned())

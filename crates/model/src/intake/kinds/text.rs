@@ -50,11 +50,13 @@ pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
     problems.extend(
         unread.map(|it| input.problem("input_foreign", format!("a part is not read: {it}"))),
     );
-    let is_read = !pieces.is_empty() || said.is_some();
+    // Reported trouble is evidence, but a note only says why there is none.
+    let is_read = !pieces.is_empty() || remarks(&[RemarkKind::Trouble]).next().is_some();
     let state = match (is_read, lost.is_some() || unread.is_some()) {
         (true, false) => FileState::Read,
         (true, true) => FileState::PartlyRead,
-        (false, _) => FileState::NotRead,
+        (false, true) => FileState::NotRead,
+        (false, false) => FileState::Ignored,
     };
     let besides = reading.others.iter().filter(|other| **other != Other::Json);
     let besides = besides.map(|other| format!("not read: {}", outcome_of(*other).what));

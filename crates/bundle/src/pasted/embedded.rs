@@ -2,8 +2,14 @@
 
 use super::{Body, Found, Node, Value, missed, unwrap};
 
+/// Fewest bytes of an output. Unwrapping each of many shorter strings would be slow.
+const MIN_OUTPUT: usize = 32;
+
 /// Reads the text of a string, all of which lies on one line of the file. Returns whether it gave anything.
 pub(super) fn read(text: &str, line: u32, found: &mut Found) -> bool {
+    if text.len() < MIN_OUTPUT || !text.contains('\n') {
+        return false;
+    }
     let (text, mut inner) = (unwrap::clean(text.into()), found.sibling());
     crate::tool::read(&text, &mut inner.reading);
     missed::find(&[(1, &text)], &mut inner);

@@ -110,7 +110,7 @@ fn wrapped(value: View<'_>, context: Context, found: &mut Found) -> Outcome {
         if text.contains('{') && text.contains("\":") {
             json::unescape(&text, value.line(), context.escapes, found);
         }
-        if text.contains('\n') && embedded::read(&text, value.line(), found) {
+        if embedded::read(&text, value.line(), found) {
             outcome = Outcome::Named;
         }
         if found.count() > before {

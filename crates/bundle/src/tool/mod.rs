@@ -29,6 +29,7 @@ mod table;
 mod telling;
 mod value;
 
+pub(crate) use cluster::placeholder;
 use layout::Layout;
 use lines::Lines;
 pub use names::is_blanked;

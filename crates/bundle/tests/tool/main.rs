@@ -9,3 +9,4 @@ mod properties;
 mod recorded;
 mod remarks;
 mod support;
+mod wrapped;

@@ -206,6 +206,7 @@ impl Judged {
             system.blind.clear();
             system.exceptions.clear();
             system.unseen.clear();
+            system.unproven.clear();
             system.checks.clear();
             system.coverage.clear();
         }
@@ -225,6 +226,7 @@ impl Judged {
             part.blind = part.unknowns.iter().flat_map(blind_spots).collect();
             part.exceptions = of_check(&whole.exceptions, |exception| exception.code == code);
             part.unseen = of_check(&whole.unseen, |unseen| unseen.code == code);
+            part.unproven = of_check(&whole.unproven, |unproven| unproven.code == code);
             part.checks = of_check(&whole.checks, |totals| totals.code == code);
         }
         part

@@ -34,6 +34,10 @@ pub(super) fn in_schemas(build: &Build) -> Examined<Items> {
 }
 
 fn declared(root: &Value, schema: &Value, path: &str, items: &mut Items) {
+    // The entries of an archive have entries themselves.
+    if path.contains(".entries[].entries[]") {
+        return;
+    }
     if let Some(target) = text(&schema["$ref"]).strip_prefix('#').and_then(|at| root.pointer(at)) {
         declared(root, target, path, items);
     }

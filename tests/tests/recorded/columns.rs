@@ -145,19 +145,20 @@ fn every_column_is_in_the_replies_of_every_release_that_has_it() {
 
 /// Columns that only add to what a check says: without them it judges all the same. `CHANGE_004`
 /// compares the settings that there are.
-const ADDED: [(&str, &[&str]); 37] = [
+const ADDED: [(&str, &[&str]); 39] = [
     ("CHANGE_001", &["CONFIG_DIGEST"]),
     ("CHANGE_004", &["RAFT_GROUP"]),
-    ("CONSUMER_001", &["LEADER_SINCE"]),
-    ("CONSUMER_002", &["LEADER_SINCE"]),
-    ("CONSUMER_003", &["LEADER_SINCE"]),
+    // A member that is current is heard, whatever `active` says, and a list of members shows that a server joined.
+    ("CONSUMER_001", &["ACTIVE", "GROUP", "LEADER_SINCE"]),
+    ("CONSUMER_002", &["ACTIVE", "LEADER_SINCE"]),
+    ("CONSUMER_003", &["ACTIVE", "GROUP", "LEADER_SINCE", "NAME"]),
     ("HINT_009", &["CREATED", "RAFT_GROUP", "REPLICAS", "STORAGE"]),
     // Those of a consumer that is ahead.
     ("CONSUMER_005", &["DELIVERED", "DELIVERED_AT", "NOW", "MESSAGES"]),
-    ("HINT_005", &["LEADER_SINCE", "REPLICAS"]),
+    ("HINT_005", &["ACTIVE", "GROUP", "LEADER_SINCE", "REPLICAS"]),
     // Those of the traffic at this moment, and of a replica that is behind.
     ("JETSTREAM_001", &["FIRST_SEQ", "FIRST_TS", "LAST_TS", "NOW", "CURRENT"]),
-    ("JETSTREAM_008", &["LEADER_SINCE", "REPLICAS"]),
+    ("JETSTREAM_008", &["ACTIVE", "GROUP", "LEADER_SINCE", "NAME", "REPLICAS"]),
     // There is no error in the recording.
     ("SERVER_001", &["KIND", "TEXT"]),
     // An idle server is `ok` with any number of processors.
@@ -171,6 +172,8 @@ const ADDED: [(&str, &[&str]); 37] = [
     ("META_003", META_GROUP),
     ("META_004", &["META_SNAPSHOT_AT"]),
     ("META_006", META_GROUP),
+    ("META_001", &["ACTIVE"]),
+    ("META_006", &["ACTIVE", "meta-peers.NAME"]),
     ("META_008", &["META_PENDING_CHANGES", "JS_META_PENDING"]),
     ("OPT_IDLE_002", &["BYTES", "CREATED", "DELIVERED", "DELIVERED_AT", "MESSAGES", "REPLICAS"]),
     ("OPT_SYS_001", &["BYTES", "MAX_MEMORY", "MAX_STORAGE", "REPLICAS", "STORAGE"]),
@@ -207,11 +210,13 @@ const META_GROUP: &[&str] = &[
 
 /// Whether a column only adds to what a check says.
 fn only_adds(code: &str, column: &Declared) -> bool {
-    let of_check = ADDED.iter().find(|(known, _)| *known == code);
-    let is_setting = code == "CHANGE_004" && column.role == Role::Setting;
+    let mut of_check = ADDED.iter().filter(|(known, _)| *known == code);
+    // Without `num_replicas`, a reply has no configuration at all.
+    let is_setting =
+        code == "CHANGE_004" && column.role == Role::Setting && column.name != "REPLICAS";
     let is_listed =
         |names: &[&str]| names.contains(&column.name) || names.contains(&&*name(column));
-    is_setting || of_check.is_some_and(|(_, names)| is_listed(names))
+    is_setting || of_check.any(|(_, names)| is_listed(names))
 }
 
 /// How often each check says `ok`, if it does.

@@ -12,13 +12,16 @@ fn end(judged: &Judged) -> Option<(usize, &'static str)> {
 
 fn delete(epoch: &mut Epoch, stream: &str) {
     for reply in epoch.replies.iter_mut().filter(|reply| reply.line.endpoint == Endpoint::JSZ) {
+        let mut left = 0;
         for account in reply.body["data"]["account_details"].as_array_mut().into_iter().flatten() {
             if let Some(streams) =
                 account.get_mut("stream_detail").and_then(|all| all.as_array_mut())
             {
                 streams.retain(|one| one["name"] != stream);
+                left += streams.len();
             }
         }
+        reply.body["data"]["streams"] = left.into();
     }
 }
 

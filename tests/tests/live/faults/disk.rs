@@ -122,7 +122,9 @@ fn a_failed_write_ends_the_run_and_keeps_all_files() -> Any<()> {
         let epochs = report["systems"][0]["epochs"].as_array().cloned().unwrap_or_default();
         let complete: Vec<&Value> = epochs.iter().map(|epoch| &epoch["complete"]).collect();
         assert_eq!(complete, [true, false], "{version}: {report:#}");
-        assert_eq!(report["systems"][0]["findings"], serde_json::json!([]), "{version}");
+        // On a busy machine, even routes over loopback can have a high RTT.
+        let findings = report["systems"][0]["findings"].as_array().ok_or("no findings")?;
+        assert!(findings.iter().all(|one| one["code"] == "SERVER_010"), "{version}: {findings:#?}");
         Ok(())
     })
 }

@@ -87,7 +87,9 @@ fn assert_given_up(epoch: &Epoch, server: &str) {
     let attempts =
         |capture: &&serde_json::Value| capture["attempts"].as_array().map_or(0, Vec::len);
     assert!(captures.iter().map(attempts).all(|count| count <= 3), "{captures:#?}");
-    assert!(captures.iter().any(|capture| capture["status"] == "skipped"), "{captures:#?}");
+    // A server that exits before the last attempt makes the remaining requests fail at once.
+    let is_spared = |status: &serde_json::Value| status == "skipped" || status == "no_responders";
+    assert!(captures.iter().any(|capture| is_spared(&capture["status"])), "{captures:#?}");
 }
 
 fn answered(epoch: &Epoch, endpoint: &str, server: &str) -> bool {

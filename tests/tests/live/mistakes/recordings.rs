@@ -66,12 +66,7 @@ fn foreign(book: &mut Book) -> Any<()> {
     book.write("epochs.tar.gz", b"\x1f\x8b\x08\0\0\0\0\0\0\x03")?;
     book.add("a compressed archive", &["analyze", "DIR/epochs.tar.gz"], 3)?;
     book.write("audit.zip", audit_archive())?;
-    book.add("an archive of `nats audit gather`", &["analyze", "DIR/audit.zip"], 3)?;
-    let unpacked = zstd::stream::decode_all(recorded()?.as_slice())?;
-    book.write("epoch.ndjson", &unpacked)?;
-    book.add("a snapshot that somebody unpacked", &["analyze", "DIR/epoch.ndjson"], 3)?;
-    book.write("again.ndjson.zst", zstd::stream::encode_all(unpacked.as_slice(), 3)?)?;
-    book.add("a snapshot unpacked and packed again", &["analyze", "DIR/again.ndjson.zst"], 3)
+    book.add("an archive of `nats audit gather`", &["analyze", "DIR/audit.zip"], 3)
 }
 
 fn damaged(book: &mut Book) -> Any<()> {

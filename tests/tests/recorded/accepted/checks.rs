@@ -25,7 +25,10 @@ impl Entry {
         if part.systems.iter().all(is_quiet) {
             return Self::Line(format!("{scenario:<22}{}\n", totals(part)));
         }
-        Self::Report(format!("\n# {scenario}\n{}", text::render(part, false)))
+        // The list of files is the same for every check, and its paths depend on the checkout.
+        let whole = text::render(part, false);
+        let shown = whole.split_once("\nFiles\n").map_or(&*whole, |(before, _)| before);
+        Self::Report(format!("\n# {scenario}\n{shown}"))
     }
 }
 

@@ -11,9 +11,9 @@ use tempfile::TempDir;
 use super::{ALL_CLEAR, assert_never_says, report, says};
 use crate::cli_commands::support::hindsight;
 
-const SAVED: [Endpoint; 8] = [
+/// The recording has only the connections of services, which no monitoring port would send.
+const SAVED: [Endpoint; 7] = [
     Endpoint::VARZ,
-    Endpoint::CONNZ,
     Endpoint::ROUTEZ,
     Endpoint::GATEWAYZ,
     Endpoint::LEAFZ,

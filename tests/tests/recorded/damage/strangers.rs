@@ -45,19 +45,25 @@ fn an_empty_file_is_reported() {
 
 #[test]
 fn foreign_files_are_reported_and_have_no_epochs() {
-    let unpacked = zstd::stream::decode_all(files("healthy")[0].as_slice()).unwrap();
-    let again = zstd::stream::encode_all(unpacked.as_slice(), 3).unwrap();
     for (bytes, seems) in [
         (garbage(), "unknown kind"),
-        (b"2026-11-21T09:00:00Z INF server is ready\n".to_vec(), "plain text"),
+        (b"2026-11-21T09:00:00Z INF server is ready\n".to_vec(), "text without NATS replies"),
         (b"{\"server_id\":\"N\"}".to_vec(), "JSON in which no reply"),
-        (unpacked, "an unpacked snapshot"),
-        (again, "an unpacked snapshot"),
     ] {
         let intake = open(&bytes);
         assert!(intake.epochs.is_empty(), "{seems}");
         let [problem] = intake.problems.as_slice() else { panic!("{:?}", intake.problems) };
         assert_eq!((problem.kind, problem.where_.as_deref()), ("input_foreign", Some("damaged")));
         assert!(problem.text.contains(seems), "{}", problem.text);
+    }
+}
+
+#[test]
+fn a_snapshot_that_was_unpacked_or_packed_again_is_read() {
+    let unpacked = zstd::stream::decode_all(files("healthy")[0].as_slice()).unwrap();
+    let again = zstd::stream::encode_all(unpacked.as_slice(), 3).unwrap();
+    for bytes in [unpacked, again] {
+        let intake = open(&bytes);
+        assert!(matches!(&intake.epochs[..], [epoch] if epoch.complete), "{:?}", intake.problems);
     }
 }

@@ -139,13 +139,17 @@ fn an_archive_in_an_archive_is_read() {
 }
 
 #[test]
-fn only_one_level_of_nested_archives_is_opened() {
-    let archive = all("healthy").swap_remove(0);
-    let once = zipped(&[("a.zip".to_owned(), archive.1)]);
-    let twice = zipped(&[("b.zip".to_owned(), once)]);
-    let intake = held(&[("c.zip".to_owned(), twice)]);
-    let kinds: Vec<&str> = intake.problems.iter().map(|problem| problem.kind).collect();
-    assert_eq!((intake.epochs.len(), kinds), (0, vec!["input_foreign", "nested_too_deep"]));
+fn nested_archives_are_opened_to_a_limit() {
+    let nested = |levels: usize| {
+        let inner = all("healthy").swap_remove(0).1;
+        let outer = (0..levels).fold(inner, |inner, _| zipped(&[("a.zip".to_owned(), inner)]));
+        let intake = held(&[("c.zip".to_owned(), outer)]);
+        (
+            intake.epochs.len(),
+            intake.problems.iter().any(|problem| problem.kind == "nested_too_deep"),
+        )
+    };
+    assert_eq!([2, 5].map(nested), [(1, false), (0, true)]);
 }
 
 #[test]

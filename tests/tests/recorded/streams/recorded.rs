@@ -69,10 +69,14 @@ fn one_saved_reply_has_one_replica_of_each_stream() {
         let packed = std::fs::read(folder.join("http/JSZ.json.zst")).unwrap();
         let bytes = zstd::decode_all(&packed[..]).unwrap();
         let streams = only(&held(bytes));
-        assert_eq!(counts(&streams), [6, 6, 0, 2, 0], "{}", folder.display());
+        assert_eq!(counts(&streams), [6, 6, 2, 0, 0], "{}", folder.display());
         let orders = stream(&streams, "APP", "", "ORDERS");
         let [replica] = &orders.replicas[..] else { panic!("{orders:?}") };
-        assert_eq!((&replica.name, replica.leads, orders.unlisted), (&None, None, 2));
+        // The reply has no name, but only a leader lists all members except itself.
+        assert_eq!(
+            (replica.name.as_deref(), replica.leads, orders.unlisted),
+            (Some("a1"), Some(true), 0)
+        );
         assert_eq!(
             (replica.report().leader.as_deref(), replica.report().members.len()),
             (Some("a1"), 2)

@@ -131,6 +131,20 @@ fn an_empty_list_of_closed_connections_is_no_further_round() {
 }
 
 #[test]
+fn a_reply_with_a_blanked_id_belongs_to_the_server_of_its_folder() {
+    let blanked = |(server, artifact)| {
+        let mut reply = reply(0, server, artifact);
+        reply["server_id"] = json!("REDACTED");
+        (format!("{server}/{artifact}"), reply.to_string())
+    };
+    let files =
+        SERVERS.iter().flat_map(|server| [(*server, "variables"), (*server, "connections")]);
+    let judged = judge(&files.map(blanked).collect::<Vec<_>>());
+    assert_eq!(only_system(&judged).servers.len(), 3);
+    assert!(judged.report.problems.iter().all(|problem| problem.kind != "reply_nameless"));
+}
+
+#[test]
 fn routed_servers_from_before_2_2_are_one_cluster() {
     let old = |(server, version)| {
         let mut varz = reply(0, server, "variables");

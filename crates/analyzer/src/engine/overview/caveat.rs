@@ -66,13 +66,16 @@ impl Caveat {
         for server in absent.iter().filter(|server| !is_said(server)) {
             groups.entry(server.absence).or_default().push(&server.seat);
         }
+        // Where only some of them have a name, one sentence counts them all.
+        let named = (*unnamed > 0).then(|| groups.remove(&Absence::NotIncluded)).flatten();
+        let unnamed = unnamed + named.map_or(0, |names| names.len());
         let mut all: Vec<Sentence> =
             groups.iter().map(|(why, names)| missing(*why, names)).collect();
         if !ports.is_empty() {
             all.insert(0, list(ports).text(" did not answer"));
         }
-        if *unnamed > 0 {
-            let (servers, are) = (count(*unnamed, "server", "servers"), be(*unnamed));
+        if unnamed > 0 {
+            let (servers, are) = (count(unnamed, "server", "servers"), be(unnamed));
             all.push(format!("{servers} of the cluster {are} not included").into());
         }
         if !clusters.is_empty() {

@@ -1,10 +1,10 @@
 //! The documents that were saved beside another one. They settle what its content leaves open: the server behind a
 //! reply to `/healthz`, or the epoch of an output without a time.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::piece::Piece;
+use super::piece::{Piece, Request};
 use crate::intake::names::folder;
 
 /// Gives each reply that names no server the one of the files that were saved with it.
@@ -23,12 +23,36 @@ pub(super) fn name_senders(pieces: &mut [Piece]) {
                 .take_if(|known| known != id);
         }
     }
+    let crowded = crowded_folders(pieces);
     for piece in pieces.iter_mut().filter(|piece| piece.is_of_server() && piece.is_anonymous()) {
-        // Several servers whose ids were blanked may share a folder with one whose id was not.
-        let mut places = places(piece).into_iter().take(if piece.is_renamed { 1 } else { 2 });
+        let by_stem_only = piece.is_renamed && crowded.contains(folder(&piece.input.name));
+        let mut places = places(piece).into_iter().take(if by_stem_only { 1 } else { 2 });
         let id = places.find_map(|place| servers.get(&place)).cloned().flatten();
         piece.sender.id = id.filter(|_| piece.facts.start.is_none());
     }
+}
+
+/// The folders in which replies with blanked ids may be from other servers than the known one: its own id was not
+/// blanked, or one of their requests was answered more often than any of its own.
+fn crowded_folders(pieces: &[Piece]) -> BTreeSet<String> {
+    let mut counts: BTreeMap<(&str, Request<'_>), usize> = BTreeMap::new();
+    let mut crowded = BTreeSet::new();
+    for piece in pieces.iter().filter(|piece| piece.is_of_server() && !piece.facts.lists_nobody) {
+        let folder = folder(&piece.input.name);
+        if piece.is_renamed {
+            *counts.entry((folder, piece.request())).or_default() += 1;
+        } else if piece.sender.id.is_some() {
+            crowded.insert(folder);
+        }
+    }
+    let mut rounds: BTreeMap<&str, usize> = BTreeMap::new();
+    for ((folder, _), count) in counts.iter().filter(|((_, (_, id, _)), _)| id.is_some()) {
+        let most = rounds.entry(folder).or_default();
+        *most = (*most).max(*count);
+    }
+    let beyond = counts.iter().filter(|((folder, _), count)| rounds.get(folder) < Some(*count));
+    crowded.extend(beyond.map(|((folder, _), _)| *folder));
+    crowded.into_iter().map(str::to_owned).collect()
 }
 
 /// The path of a document without its endpoint, and without the ending of the file.

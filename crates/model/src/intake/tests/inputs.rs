@@ -17,7 +17,7 @@ fn foreign_and_empty_inputs_are_problems() {
     let cases: [(&[u8], &str, &str); 8] = [
         (b"", "input_empty", "empty"),
         (b"PK\x03\x04rest", "input_foreign", "archive"),
-        (b"\x1f\x8b\x08rest", "input_foreign", "archive"),
+        (b"\x1f\x8b\x08rest", "packed_cut", "cut short"),
         (b"{\"server_id\":1}", "input_foreign", "JSON in which no reply"),
         ("[1] 2026/11/21 Server is ready é".as_bytes(), "input_foreign", "log"),
         (b"[{\"server_id\":1}]", "input_foreign", "JSON in which no reply"),
@@ -59,14 +59,14 @@ impl Drop for Folder {
 }
 
 #[test]
-fn a_folder_is_searched_for_snapshots_only() {
+fn a_folder_gives_its_snapshots_and_lists_its_other_files() {
     let folder = Folder::new();
     folder.put("b/x.ndjson.zst", &epoch(A, 0));
     folder.put("y.ndjson.zst.partial", &pieces(&epoch(B, 1))[..2].concat());
     folder.put("notes.txt", b"hello");
     let log = folder.put("server.log", b"hello");
     let from_folder = intake(&[Source::Path(folder.0.clone())]);
-    assert_eq!((from_folder.epochs.len(), from_folder.inputs.len()), (2, 2));
+    assert_eq!((from_folder.epochs.len(), from_folder.inputs.len()), (2, 4));
     assert_eq!(from_folder.problems, []);
     assert!(from_folder.epochs[0].complete && !from_folder.epochs[1].complete);
     assert_eq!(kinds(&from_folder.epochs[1].problems), ["epoch_cut"]);

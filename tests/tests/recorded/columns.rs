@@ -165,7 +165,7 @@ const ADDED: [(&str, &[&str]); 39] = [
     ("SERVER_003", &["CORES", "PROCESSORS", "START", "TOTAL_CONNECTIONS"]),
     // Those of a consumer with a backlog.
     ("HINT_012", &["CREATED", "DELIVERED_AT", "NOW", "REPLAY"]),
-    ("OPT_SYS_003", &["DELIVERED_AT", "NOW"]),
+    ("OPT_SYS_003", &["ACKED", "DELIVERED_SEQ", "DELIVERED_AT", "NOW"]),
     ("SERVER_004", &["IP", "STOP"]),
     ("META_001", META_GROUP),
     ("META_002", &["JS_META_LEADER"]),
@@ -179,7 +179,7 @@ const ADDED: [(&str, &[&str]); 39] = [
     ("OPT_SYS_001", &["BYTES", "MAX_MEMORY", "MAX_STORAGE", "REPLICAS", "STORAGE"]),
     // Those of a server whose only account is the system account.
     ("SERVER_007", &["CONFIG_LOADED", "HOST", "START"]),
-    ("HINT_017", &["MIGRATING", "NAME"]),
+    ("HINT_017", &["MIGRATING"]),
     // Those of a consumer that stands before the first message.
     ("CONSUMER_004", &["CREATED", "LAST_TS", "MIRROR_TRANSFORMS", "consumers.NOW", "RETENTION"]),
     ("SERVER_008", &["CONFIG_DIGEST", "CONNECTIONS", "MEMORY"]),

@@ -41,7 +41,7 @@ fn kinds(folder: &Folder, file: &str) -> Vec<String> {
 #[test]
 fn limits_apply_to_a_compressed_tar() {
     let folder = Folder::new().with("bomb.tar.gz", &zeros(2048));
-    assert_eq!(kinds(&folder, "bomb.tar.gz"), ["input_foreign", "limit"]);
+    assert_eq!(kinds(&folder, "bomb.tar.gz"), ["limit"]);
 }
 
 #[test]
@@ -97,7 +97,11 @@ fn broken_archives_are_reported() {
         .with("short.tar.gz", b"\x1f\x8b\x08\0\0\0\0\0");
     let results = folder.results();
     assert_eq!(results.code, 0);
-    for file in ["short.zip", "nothing.zip", "directory.zip", "short.tar.gz"] {
+    let inputs = results.report["inputs"].as_array().unwrap();
+    let empty =
+        inputs.iter().find(|input| input["path"].as_str().unwrap().ends_with("nothing.zip"));
+    assert_eq!(empty.unwrap()["state"], "ignored");
+    for file in ["short.zip", "directory.zip", "short.tar.gz"] {
         assert!(!results.problems(file).is_empty(), "{file}");
     }
 }

@@ -23,8 +23,13 @@ fn circular_links_and_links_to_devices_are_skipped() {
     symlink("self.ndjson.zst", path("self.ndjson.zst")).unwrap();
     symlink("/dev/zero", path("zero.ndjson.zst")).unwrap();
     let results = folder.results();
-    assert_eq!((results.code, &results.report["problems"]), (0, &serde_json::json!([])));
-    assert_eq!(results.report["inputs"].as_array().unwrap().len(), 1);
+    let problems = results.report["problems"].as_array().unwrap();
+    assert_eq!(
+        (results.code, problems.len(), results.problems("self.ndjson.zst").len()),
+        (0, 1, 1)
+    );
+    let inputs = results.report["inputs"].as_array().unwrap();
+    assert_eq!(inputs.iter().filter(|input| input["state"] == "read").count(), 1);
 }
 
 #[test]

@@ -91,7 +91,16 @@ fn read(file: &Candidate<'_>, container: Container, source: &dyn ReadAt) -> Foun
         let name = container.name(*index);
         !runs.iter().any(|run| run.holds(name)) && !name.split(['/', '\\']).any(is_litter_folder)
     });
-    let others: Vec<usize> = others.collect();
+    // A gzip file that ends before its first byte of content is damaged, and not empty.
+    let is_lost = |index: &usize| {
+        container.name(*index).is_empty()
+            && container
+                .entries()
+                .get(*index)
+                .is_some_and(|entry| entry.length == 0 && entry.refused.is_none())
+            && !container.problems().is_empty()
+    };
+    let others: Vec<usize> = others.filter(|index| !is_lost(index)).collect();
     if file.depth >= MAX_DEPTH && runs.is_empty() {
         let what = format!("an archive inside {MAX_DEPTH} others");
         let outcome = Outcome::new(FileState::NotRead, what, "unpack the outer archives");

@@ -17,11 +17,15 @@ fn foreign_and_empty_inputs_are_problems() {
     let cases: [(&[u8], &str, &str); 8] = [
         (b"", "input_empty", "empty"),
         (b"PK\x03\x04rest", "input_foreign", "archive"),
-        (b"\x1f\x8b\x08rest", "packed_cut", "cut short"),
+        (b"\x1f\x8b\x08rest", "input_foreign", "archive"),
         (b"{\"server_id\":1}", "input_foreign", "JSON in which no reply"),
-        ("[1] 2026/11/21 Server is ready é".as_bytes(), "input_foreign", "log"),
+        (
+            "[1] 2026/11/21 09:00:00.000001 [INF] Server is ready é".as_bytes(),
+            "input_foreign",
+            "log",
+        ),
         (b"[{\"server_id\":1}]", "input_foreign", "JSON in which no reply"),
-        (&gathered, "input_foreign", "archive"),
+        (&gathered, "zip_cut", "cut short"),
         (b"\x00\x01\x02\x03", "input_foreign", "unknown kind"),
     ];
     for (bytes, kind, text) in cases {

@@ -3,7 +3,8 @@
 //! [`container`] lists the entries of a ZIP or tar archive and reads them one by one, in memory.
 //! [`gather`] finds the artifacts of `nats audit gather` among them, each with its server, account
 //! and stream. [`document`] takes a JSON document apart and recognises replies that were saved by
-//! hand.
+//! hand. `pasted` finds replies in any text, `tool` reads the text output of `nats`, and both return the types of
+//! `reading`.
 //!
 //! Nothing here interprets a reply, and nothing is ever written to disk. Whatever cannot be used is
 //! reported as a [`Problem`] and affects nothing else.
@@ -16,6 +17,7 @@ pub mod gather;
 #[doc(hidden)]
 pub mod pasted;
 pub mod problem;
+mod reading;
 mod renamed;
 mod tool;
 

@@ -1,6 +1,8 @@
 //! Reads output of the `nats` tool inside a JSON string, such as the `body` of an exported ticket.
 
-use super::{Body, Found, Node, Value, missed, unwrap};
+use super::found::Found;
+use super::{missed, unwrap};
+use crate::reading::{Body, Node, Value};
 
 /// Fewest bytes of an output. Unwrapping each of many shorter strings would be slow.
 const MIN_OUTPUT: usize = 32;

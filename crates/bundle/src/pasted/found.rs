@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use nats_hindsight_snapshot::format::Limits;
 
-use super::{Document, MAX_REMARKS, Other, Reading, Remark, RemarkKind};
+use super::limits::MAX_REMARKS;
+use crate::reading::{Document, Other, Reading, Remark, RemarkKind};
 
 /// A reading in the making.
 pub(super) struct Found {

@@ -5,9 +5,11 @@ use std::collections::BTreeSet;
 
 use memchr::memmem;
 
+use super::found::Found;
 use super::recognise::TELLING;
 use super::renderings::MONITORING;
-use super::{Found, Other, RemarkKind, breaks, holds};
+use super::text::{breaks, holds};
+use crate::reading::{Other, RemarkKind};
 
 /// An output of the tool.
 struct Output {

@@ -8,32 +8,24 @@
 mod embedded;
 mod found;
 mod json;
+mod limits;
 mod missed;
 mod others;
-mod reading;
 mod recognise;
 mod renderings;
-mod tree;
+mod text;
 mod unwrap;
+
+use std::borrow::Cow;
 
 use nats_hindsight_snapshot::format::Limits;
 
 use found::Found;
-pub use reading::{Body, Document, Kind, Other, Poll, Reading, Remark, RemarkKind};
-pub use tree::{Node, Rounded, Value};
+pub use limits::{MAX_DEPTH, MAX_REMARKS, MAX_TREE};
 
-/// Most bytes of JSON that become a tree, which takes about ten times as much memory.
-pub const MAX_TREE: usize = 32 << 20;
-
-/// Most levels of objects and lists in a tree.
-pub const MAX_DEPTH: usize = 64;
-
-/// Most remarks about one text. One more says that there were too many.
-pub const MAX_REMARKS: usize = 1000;
-
-/// A line that was joined to the one before it. It keeps the numbers of later lines, and unlike a blank line it does
-/// not separate two outputs.
-pub(crate) const JOINED_LINE: &str = "\r\n";
+pub use crate::reading::{
+    Body, Document, Kind, Node, Other, Poll, Reading, Remark, RemarkKind, Rounded, Value,
+};
 
 /// Reads a file of text in any encoding. Limit `max_entries` applies to the number of documents.
 pub fn read(bytes: &[u8], limits: &Limits) -> Reading {
@@ -68,19 +60,13 @@ pub fn parse(json: &str, line: u32) -> Option<Node> {
     json::parse(json, line)
 }
 
-/// The number of line breaks in a text.
-fn breaks(text: &str) -> u32 {
-    u32::try_from(memchr::memchr_iter(b'\n', text.as_bytes()).count()).unwrap_or(u32::MAX)
-}
-
-/// Whether a text contains another. On large texts this is faster than `str::contains`.
-fn holds(text: &str, part: &str) -> bool {
-    memchr::memmem::find(text.as_bytes(), part.as_bytes()).is_some()
-}
-
-/// What follows a pattern at the start of a text. In the pattern, `9` stands for any digit.
-fn behind<'a>(text: &'a str, pattern: &str) -> Option<&'a str> {
-    let fits =
-        |(byte, wanted): (u8, u8)| byte == wanted || (wanted == b'9' && byte.is_ascii_digit());
-    text.bytes().zip(pattern.bytes()).all(fits).then(|| text.get(pattern.len()..))?
+impl Document {
+    /// Its content as a tree. `None` if it is JSON of more than [`MAX_TREE`] bytes, or nested
+    /// deeper than [`MAX_DEPTH`].
+    pub fn tree(&self) -> Option<Cow<'_, Node>> {
+        match &self.body {
+            Body::Tree(tree) => Some(Cow::Borrowed(tree)),
+            Body::Json(json) => parse(json, self.line).map(Cow::Owned),
+        }
+    }
 }

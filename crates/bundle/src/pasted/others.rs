@@ -2,8 +2,10 @@
 
 use memchr::memmem;
 
+use super::found::Found;
 use super::json::Fields;
-use super::{Found, Other, behind, holds};
+use super::text::{behind, holds};
+use crate::reading::Other;
 
 const LEVELS: [&str; 6] = ["INF]", "WRN]", "ERR]", "DBG]", "TRC]", "FTL]"];
 

@@ -2,7 +2,9 @@
 
 use nats_hindsight_snapshot::json::Cursor;
 
-use super::{Found, Other, RemarkKind, breaks};
+use super::found::Found;
+use super::text::breaks;
+use crate::reading::{Other, RemarkKind};
 
 pub(super) const MONITORING: &str =
     "Save the JSON itself, for example with `curl -o varz.json http://HOST:8222/varz`.";

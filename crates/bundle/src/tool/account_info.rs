@@ -5,7 +5,7 @@ use super::layout::{Block, Entry, Layout, Section};
 use super::lines::captures;
 use super::output::{Output, quoted, unnamed};
 use super::value::{is_unlimited, size, text, version, whole, word};
-use crate::pasted::{Kind, Node, RemarkKind, Value};
+use crate::reading::{Kind, Node, RemarkKind, Value};
 
 const USAGE: &str = "JetStream Account Information";
 const OF_DOMAIN: &str = "JetStream Account Information for domain {}";

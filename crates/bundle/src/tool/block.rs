@@ -13,7 +13,7 @@ use super::note::without_note;
 use super::prompt::{Command, Recent};
 use super::telling::{Lookout, is_proof};
 use super::{LAYOUTS, MAX_ROWS, cluster, errors, other, table};
-use crate::pasted::Node;
+use crate::reading::Node;
 
 /// Most lines in a row that a layout does not know, such as the labels of a later release.
 const MAX_UNKNOWN: usize = 16;

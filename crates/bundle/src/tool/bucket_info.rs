@@ -5,7 +5,7 @@ use super::layout::{Block, Layout, METADATA, Section};
 use super::output::Output;
 use super::value::{age_limit, count, flag, size, size_limit, storage, text, word};
 use super::{cluster, stream_info};
-use crate::pasted::{Kind, Value};
+use crate::reading::{Kind, Value};
 
 const SOURCES: &str = "Sources Information";
 

@@ -7,7 +7,7 @@ use super::names;
 use super::note::without_note;
 use super::output::unnamed;
 use super::value::{self, nanoseconds, whole};
-use crate::pasted::{Node, Value};
+use crate::reading::{Node, Value};
 
 const TITLE: &str = "Cluster Information";
 

@@ -7,7 +7,7 @@ use super::value::{
     ack_policy, ago, count, count_limit, duration, flag, keyword, size, text, word,
 };
 use super::{cluster, prompt};
-use crate::pasted::{Kind, Node, Rounded, Value};
+use crate::reading::{Kind, Node, Rounded, Value};
 
 pub(super) const LAYOUT: Layout = Layout {
     command: "nats consumer info",

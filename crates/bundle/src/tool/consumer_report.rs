@@ -7,7 +7,7 @@ use super::output::Output;
 use super::prompt::{self, Recent};
 use super::table::{Report, Table};
 use super::value::{ack_policy, ago, count, duration, leading_count};
-use crate::pasted::{Kind, RemarkKind, Value};
+use crate::reading::{Kind, RemarkKind, Value};
 
 pub(super) const REPORT: Report = Report {
     command: "nats consumer report",

@@ -6,7 +6,7 @@ use memchr::memmem::Finder;
 
 use super::lines::Line;
 use super::output::{Output, quoted};
-use crate::pasted::RemarkKind;
+use crate::reading::RemarkKind;
 
 const REPORT: &str = "`nats server report jetstream`";
 const ACCOUNT: &str = "`nats account info`";

@@ -2,7 +2,7 @@
 
 use super::lines::{captures, is_one_of};
 use super::value::{self, Parser};
-use crate::pasted::{Node, Value};
+use crate::reading::{Node, Value};
 
 /// A label of a block, or a column of a table.
 #[derive(Clone, Copy)]

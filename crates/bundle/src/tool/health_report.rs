@@ -8,7 +8,7 @@ use super::output::Output;
 use super::prompt::Recent;
 use super::table::{Report, Table};
 use super::value::{count, text, word};
-use crate::pasted::{Kind, Node};
+use crate::reading::{Kind, Node};
 
 const COMMAND: &str = "nats server report health";
 

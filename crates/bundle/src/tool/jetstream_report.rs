@@ -10,7 +10,7 @@ use super::output::Output;
 use super::prompt::Recent;
 use super::table::{Report, Table};
 use super::value::{count, duration, flag, leading_count, negated, size, text, whole};
-use crate::pasted::{Kind, Node, Poll, RemarkKind, Value};
+use crate::reading::{Kind, Node, Poll, RemarkKind, Value};
 
 const COMMAND: &str = "nats server report jetstream";
 const MEMBER_NAME: &str = "Connection Name|Name";

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::field::{Absent, Field};
 use super::output::{Output, quoted};
-use crate::pasted::{Node, RemarkKind, Value};
+use crate::reading::{Node, RemarkKind, Value};
 
 /// What one command prints, in any release.
 pub(super) struct Layout {

@@ -39,7 +39,7 @@ impl<'a> Lines<'a> {
             let (line, rest) = self.rest.split_at(end.map_or(self.rest.len(), |end| end + 1));
             self.rest = rest;
             self.number = self.number.saturating_add(1);
-            previous = previous.saturating_add(u32::from(line == crate::pasted::JOINED_LINE));
+            previous = previous.saturating_add(u32::from(line == crate::reading::JOINED_LINE));
             let text = without_fence(line.trim());
             if !text.is_empty() {
                 return Some(Line {

@@ -37,7 +37,7 @@ use output::Output;
 use prompt::Recent;
 use table::{Report, Table};
 
-use crate::pasted::Reading;
+use crate::reading::Reading;
 
 /// Most bytes in a line of an output.
 const MAX_LINE: usize = 64 << 10;

@@ -5,7 +5,7 @@ use super::output::{Output, quoted};
 use super::prompt::Recent;
 use super::table::Table;
 use super::value::size;
-use crate::pasted::{RemarkKind, Value};
+use crate::reading::{RemarkKind, Value};
 
 const STREAMS: &str = "`nats stream report`";
 const CONSUMERS: &str = "`nats consumer report`";

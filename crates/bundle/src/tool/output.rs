@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use super::{MAX_DOCUMENTS, MAX_LINE, MAX_REMARKS, MAX_ROWS};
-use crate::pasted::{Document, Kind, Node, Poll, Reading, Remark, RemarkKind};
+use crate::reading::{Document, Kind, Node, Poll, Reading, Remark, RemarkKind};
 
 /// Most characters that a remark quotes.
 const MAX_QUOTE: usize = 200;

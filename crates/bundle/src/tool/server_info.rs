@@ -10,7 +10,7 @@ use super::value::{
     ago, count, count_limit, decimal, duration, flag, is_unlimited, size, size_limit, text,
     version, word,
 };
-use crate::pasted::{Kind, Node, Value};
+use crate::reading::{Kind, Node, Value};
 
 pub(super) const LAYOUT: Layout = Layout {
     command: "nats server info",

@@ -8,7 +8,7 @@ use super::output::Output;
 use super::prompt::Recent;
 use super::table::{Report, Table};
 use super::value::{ago, count, decimal, flag, leading_count, size, text, version, word};
-use crate::pasted::{Kind, Node, Value};
+use crate::reading::{Kind, Node, Value};
 
 const COMMAND: &str = "nats server list";
 

@@ -9,7 +9,7 @@ use super::output::Output;
 use super::prompt::Recent;
 use super::table::{Report, Table};
 use super::value::{count, duration, text, version, word};
-use crate::pasted::{Kind, Node, RemarkKind};
+use crate::reading::{Kind, Node, RemarkKind};
 
 const GROUP: &str = "service|micro";
 const ENDPOINTS: &str = "Endpoints";

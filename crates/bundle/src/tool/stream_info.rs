@@ -8,7 +8,7 @@ use super::value::{
     size_limit, storage, text, utc_time, word,
 };
 use super::{cluster, prompt};
-use crate::pasted::{Kind, Node, RemarkKind, Value};
+use crate::reading::{Kind, Node, RemarkKind, Value};
 
 pub(super) const LAYOUT: Layout = Layout {
     command: "nats stream info",

@@ -9,7 +9,7 @@ use super::prompt::Recent;
 use super::table::{Report, Table};
 use super::value::{self, count, last_seen, size, storage, text, word};
 use super::{cluster, stream_info};
-use crate::pasted::{Kind, Node, RemarkKind, Value};
+use crate::reading::{Kind, Node, RemarkKind, Value};
 
 const COMMAND: &str = "nats stream report";
 

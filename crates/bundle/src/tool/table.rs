@@ -9,7 +9,7 @@ use super::names;
 use super::note::without_note;
 use super::output::Output;
 use super::prompt::Recent;
-use crate::pasted::{Node, RemarkKind};
+use crate::reading::{Node, RemarkKind};
 
 const BARS: [char; 4] = ['│', '|', '║', '┃'];
 const TOPS: [char; 4] = ['╭', '┌', '╔', '┏'];

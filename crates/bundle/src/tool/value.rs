@@ -3,7 +3,7 @@
 use serde_json::Number;
 
 use super::lines::is_elision;
-use crate::pasted::{Node, Rounded, Value};
+use crate::reading::{Node, Rounded, Value};
 
 pub(super) type Parser = fn(&str) -> Option<Value>;
 

@@ -6,7 +6,6 @@ use nats_hindsight_model::rows::Row;
 use nats_hindsight_model::rows::tables::Peer;
 use smol_str::SmolStr;
 
-use super::attendance::Attendance;
 use super::hidden::Hidden;
 use crate::settings::Threshold;
 
@@ -62,7 +61,7 @@ impl Member {
 /// The members that did not answer, and that every row lists as never seen.
 pub(super) fn never_seen<'a, P: Peer>(
     rows: impl Iterator<Item = Row<'a, P>>,
-    attendance: &Attendance,
+    answered: impl Fn(&str) -> bool,
 ) -> Vec<SmolStr> {
     let mut all: BTreeMap<SmolStr, bool> = BTreeMap::new();
     for member in rows.filter_map(|row| Member::of(&row).ok()) {
@@ -70,7 +69,7 @@ pub(super) fn never_seen<'a, P: Peer>(
         *all.entry(member.name).or_insert(true) &= is_unseen;
     }
     all.into_iter()
-        .filter(|(name, is_unseen)| *is_unseen && !attendance.answered(name))
+        .filter(|(name, is_unseen)| *is_unseen && !answered(name))
         .map(|(name, _)| name)
         .collect()
 }

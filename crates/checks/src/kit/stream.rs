@@ -223,7 +223,9 @@ impl Grouped for Stream {
     }
     fn never_seen(seen: &Seen<'_, Self>) -> Vec<SmolStr> {
         let rows = seen.context().told.iter().filter_map(|told| told.read::<Stream>().ok());
-        never_seen(rows.flat_map(|row| row.below::<StreamPeer>()), seen.attendance())
+        never_seen(rows.flat_map(|row| row.below::<StreamPeer>()), |name| {
+            seen.attendance().answered(name)
+        })
     }
 }
 

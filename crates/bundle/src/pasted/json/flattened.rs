@@ -1,6 +1,7 @@
 //! Finds the values that PowerShell's `ConvertTo-Json` turned into strings because they lay beyond its `-Depth`.
 
-use crate::pasted::{Node, Value, holds};
+use crate::pasted::text::holds;
+use crate::reading::{Node, Value};
 
 /// Fields that are lists in every reply. PowerShell joins their items with spaces.
 const LISTS: [&str; 14] = [

@@ -15,7 +15,8 @@ pub(super) use scan::{scan, unescape};
 pub(super) use token::string_length;
 pub(super) use view::{Fields, View};
 
-use super::{MAX_TREE, Node, Value};
+use super::limits::MAX_TREE;
+use crate::reading::{Node, Value};
 
 /// Parses one valid value.
 pub(super) fn parse(json: &str, line: u32) -> Option<Node> {
@@ -24,7 +25,7 @@ pub(super) fn parse(json: &str, line: u32) -> Option<Node> {
         return None;
     }
     let value = json.trim_start();
-    let line = line.saturating_add(super::breaks(&json[..json.len() - value.len()]));
+    let line = line.saturating_add(super::text::breaks(&json[..json.len() - value.len()]));
     if !value.starts_with(['{', '[']) {
         return scalar(value).map(|value| Node::new(line, value));
     }

@@ -1,7 +1,9 @@
 //! Says what is missing from a repaired document, and where.
 
 use super::repair::{Exceeded, MAX_VALUES, Repaired};
-use crate::pasted::{Found, MAX_DEPTH, MAX_TREE, RemarkKind};
+use crate::pasted::found::Found;
+use crate::pasted::limits::{MAX_DEPTH, MAX_TREE};
+use crate::reading::RemarkKind;
 
 pub(super) fn limit(limit: Exceeded, line: u32, found: &mut Found) {
     let text = match limit {

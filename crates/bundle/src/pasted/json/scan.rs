@@ -8,8 +8,12 @@ use super::repair::{self, Repaired};
 use super::sequence::{Sequence, is_punctuation};
 use super::token::{key_length, string_length};
 use super::{Fields, View, flattened, remarks};
+use crate::pasted::found::Found;
+use crate::pasted::limits::MAX_TREE;
 use crate::pasted::recognise::{self, Context, Outcome};
-use crate::pasted::{Found, Kind, MAX_TREE, Node, breaks, holds, unwrap};
+use crate::pasted::text::{breaks, holds};
+use crate::pasted::unwrap;
+use crate::reading::{Kind, Node};
 
 /// Most bytes before a value in which its command or its indentation is looked for.
 const LOOK_BACK: usize = 256;

@@ -1,7 +1,7 @@
 //! Follows what stands between objects, which shows whether they are items of a list or pieces of one document.
 
 use super::remarks;
-use crate::pasted::Found;
+use crate::pasted::found::Found;
 use crate::pasted::recognise::Outcome;
 
 /// Objects with only commas and brackets between them.

@@ -104,7 +104,7 @@ impl<'a> Tokens<'a> {
 
     pub(super) fn pass_colon(&mut self) -> Option<()> {
         let (blanks, _) = self.rest().split_once(':')?;
-        self.line = self.line.saturating_add(crate::pasted::breaks(blanks));
+        self.line = self.line.saturating_add(crate::pasted::text::breaks(blanks));
         self.at += blanks.len() + 1;
         Some(())
     }
@@ -168,7 +168,7 @@ impl<'a> Tokens<'a> {
         else {
             return (Some(Token::Foreign), 1);
         };
-        self.line = self.line.saturating_add(crate::pasted::breaks(comment));
+        self.line = self.line.saturating_add(crate::pasted::text::breaks(comment));
         (is_omission(comment).then_some(Token::Gap), comment.len())
     }
 }

@@ -4,7 +4,8 @@ use std::borrow::Cow;
 
 use nats_hindsight_snapshot::json::Cursor;
 
-use crate::pasted::{Body, Node, Value, breaks};
+use crate::pasted::text::breaks;
+use crate::reading::{Body, Node, Value};
 
 /// Most fields of an object that are looked at.
 const MAX_FIELDS: usize = 1 << 18;

@@ -1,8 +1,9 @@
 //! Gives a response of `$JS.API.INFO` the shape of an item of `account_details`.
 
 use super::{Outcome, shortened};
+use crate::pasted::found::Found;
 use crate::pasted::json::{Fields, View};
-use crate::pasted::{Document, Found, Kind, Node, RemarkKind, Value};
+use crate::reading::{Document, Kind, Node, RemarkKind, Value};
 
 /// The field of the usage, that of its limit in the response, and that of its limit in `account_details`.
 const SPACES: [(&str, &str, &str); 2] = [

@@ -3,8 +3,9 @@
 use nats_hindsight_snapshot::Endpoint;
 
 use super::{Context, Outcome, note, reply};
+use crate::pasted::found::Found;
 use crate::pasted::json::{Fields, View};
-use crate::pasted::{Body, Document, Found, Kind, Node, RemarkKind, Value};
+use crate::reading::{Body, Document, Kind, Node, RemarkKind, Value};
 
 /// Most servers whose connections are sorted into one reply each.
 const MAX_SERVERS: usize = 128;

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use super::{Context, Outcome, account, add, error, fragment, note, shortened};
+use crate::pasted::found::Found;
 use crate::pasted::json::{Fields, View};
-use crate::pasted::{Found, Kind, Node, RemarkKind};
+use crate::reading::{Kind, Node, RemarkKind};
 
 /// Most names in a remark.
 const MAX_NAMES: usize = 10;

@@ -7,8 +7,10 @@ mod reply;
 
 pub(super) use fragment::{TELLING, field_of};
 
+use super::found::Found;
 use super::json::{self, Fields, View};
-use super::{Document, Found, Kind, Node, Other, RemarkKind, embedded, others};
+use super::{embedded, others};
+use crate::reading::{Document, Kind, Node, Other, RemarkKind};
 
 /// Most levels of objects and lists around a reply that are searched.
 const MAX_WRAPPERS: usize = 6;

@@ -5,8 +5,9 @@ use nats_hindsight_snapshot::wire::REPLY_TYPE_PREFIX;
 
 use super::{Context, Outcome, add, error, fragment, note, repeated_key, shortened};
 use crate::document::by_keys;
+use crate::pasted::found::Found;
 use crate::pasted::json::{Fields, View};
-use crate::pasted::{Found, Kind};
+use crate::reading::Kind;
 
 /// What users call each endpoint over HTTP, and as a request.
 const SOURCES: [(Endpoint, &str, &str); 20] = [

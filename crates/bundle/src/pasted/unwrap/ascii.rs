@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 
 use super::{around_strings, change_lines};
-use crate::pasted::holds;
+use crate::pasted::text::holds;
 
 /// Fewest question marks in a horizontal border.
 const MIN_RULE: usize = 8;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use encoding_rs::WINDOWS_1252;
 
 use crate::encoding::{CP437, CP850};
-use crate::pasted::holds;
+use crate::pasted::text::holds;
 
 /// Characters that NATS and its tools print. Their garbled forms occur in no language, so they prove the mistake.
 const WITNESSES: [&str; 5] = ["µs", "─", "│", "…", "\u{feff}"];

@@ -2,7 +2,7 @@
 
 use super::markup::is_caption;
 use super::{around_strings, lines};
-use crate::pasted::{breaks, holds};
+use crate::pasted::text::{breaks, holds};
 
 /// Most bytes of an entity.
 const MAX_ENTITY: usize = 10;

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use super::{around_strings, change_lines};
-use crate::pasted::holds;
+use crate::pasted::text::holds;
 
 const SPACES: [char; 6] = ['\u{a0}', '\u{2002}', '\u{2003}', '\u{2007}', '\u{2009}', '\u{202f}'];
 const INVISIBLE: [char; 7] =

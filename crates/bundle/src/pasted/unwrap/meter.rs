@@ -1,6 +1,6 @@
 //! Removes the progress meter of curl, which lands in front of a reply or in the middle of it.
 
-use crate::pasted::{behind, holds};
+use crate::pasted::text::{behind, holds};
 
 /// The widths of the twelve columns of the meter, each with the space before it.
 const COLUMNS: [usize; 12] = [3, 6, 5, 6, 5, 6, 7, 7, 9, 9, 9, 6];

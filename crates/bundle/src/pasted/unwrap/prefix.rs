@@ -2,7 +2,7 @@
 //! numbers and comment signs.
 
 use super::{change_lines, lines};
-use crate::pasted::behind;
+use crate::pasted::text::behind;
 
 /// Most bytes of a prefix.
 const MAX_PREFIX: usize = 160;

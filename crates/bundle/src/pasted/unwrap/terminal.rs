@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use memchr::{memchr, memchr_iter, memchr3};
 
 use super::{around_strings, change_lines, meter};
-use crate::pasted::holds;
+use crate::pasted::text::holds;
 
 /// Most bytes of a window title, a link or the parameters of a sequence.
 const MAX_SEQUENCE: usize = 512;

@@ -4,7 +4,8 @@ use nats_hindsight_snapshot::json::Cursor;
 
 use super::{change_lines, lines};
 use crate::encoding::decode;
-use crate::pasted::{JOINED_LINE, holds};
+use crate::pasted::text::holds;
+use crate::reading::JOINED_LINE;
 
 const HEADER: &str = "Content-Transfer-Encoding: ";
 

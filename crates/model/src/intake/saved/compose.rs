@@ -9,7 +9,7 @@ use std::sync::Arc;
 use nats_hindsight_bundle::pasted::{Body, Kind, Node, Value};
 use nats_hindsight_snapshot::Endpoint;
 
-use super::facts::{account_id, items, stream_name};
+use super::fields::{account_id, items, stream_name};
 use super::identity::is_blanked;
 use super::jetstream::{self, Known};
 use super::merge;

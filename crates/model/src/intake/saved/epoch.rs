@@ -11,7 +11,7 @@ use nats_hindsight_snapshot::{Digest, Endpoint};
 
 use super::UNKNOWN_TIME;
 use super::compose::{self, Content, Reply, Role};
-use super::facts::items;
+use super::fields::items;
 use super::jetstream::Known;
 use super::locate::Saved;
 use super::piece::Piece;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_bundle::pasted::{Kind, Node, Value};
 
-use super::facts::{account_id, stream_name};
+use super::fields::{account_id, stream_name};
 use super::merge::{object_at, value_at};
 use super::piece::Piece;
 

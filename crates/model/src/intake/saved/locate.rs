@@ -8,7 +8,7 @@ use foldhash::fast::RandomState;
 use nats_hindsight_bundle::pasted::{Document, Node, Value};
 
 use super::compose::{Content, Reply};
-use super::facts::content;
+use super::fields::content;
 use super::merge::set_file;
 use super::piece::Piece;
 use crate::intake::input::InputSource;

@@ -6,7 +6,7 @@
 //!
 //! | module | does |
 //! |---|---|
-//! | `piece`, `facts` | what one document says of its server, its time and its request |
+//! | `piece`, `facts`, `fields` | what one document says of its server, its time and its request |
 //! | `identity` | finds the id and the name of each server, where a document lacks them or they were blanked |
 //! | `systems` | groups the documents by system |
 //! | `rounds`, `moment` | divides those of a system into epochs |
@@ -18,6 +18,7 @@
 mod compose;
 mod epoch;
 mod facts;
+mod fields;
 mod identity;
 mod jetstream;
 mod locate;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_bundle::pasted::{Kind, Node, Value};
 
-use super::facts::{items, stream_name};
+use super::fields::{items, stream_name};
 
 /// A member that was not heard for so long is silent, whatever the thresholds of the checks are.
 const SILENT_NS: u64 = 10_000_000_000;

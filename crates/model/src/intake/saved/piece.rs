@@ -118,7 +118,7 @@ impl Piece {
     /// Its content without the envelope. `file` is its number among the documents of its epoch.
     pub(super) fn content(&self, file: u32) -> Option<Node> {
         let tree = self.document.tree()?;
-        let mut content = super::facts::content(&tree).clone();
+        let mut content = super::fields::content(&tree).clone();
         super::merge::set_file(&mut content, file);
         Some(content)
     }

@@ -1,6 +1,7 @@
 //! An object or a list that is being read.
 
-use crate::pasted::{Node, Value, json};
+use crate::pasted::json;
+use crate::reading::{Node, Value};
 
 pub(super) struct Frame {
     pub(super) node: Node,

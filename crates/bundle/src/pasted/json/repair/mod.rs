@@ -8,7 +8,8 @@ use std::ops::Range;
 use self::frame::Frame;
 use super::scalar;
 use super::token::{Placed, Token, Tokens};
-use crate::pasted::{MAX_DEPTH, MAX_TREE, Node, Value};
+use crate::pasted::limits::{MAX_DEPTH, MAX_TREE};
+use crate::reading::{Node, Value};
 
 /// Most values in a tree. Each takes about 100 bytes, however short its text is.
 pub(super) const MAX_VALUES: usize = 4_000_000;

@@ -1,12 +1,17 @@
 //! What was found in a text: documents, remarks, and parts that nothing reads.
 
-use std::borrow::Cow;
+mod tree;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use nats_hindsight_snapshot::Endpoint;
 
-use super::tree::Node;
+pub use tree::{Node, Rounded, Value};
+
+/// A line that was joined to the one before it. It keeps the numbers of later lines, and unlike a blank line it does
+/// not separate two outputs.
+pub(crate) const JOINED_LINE: &str = "\r\n";
 
 /// Everything that was found in one text.
 #[derive(Clone, Debug, Default)]
@@ -116,14 +121,5 @@ impl Document {
     /// A document that is not plain JSON.
     pub(crate) fn of_tree(kind: Kind, source: &'static str, tree: Node) -> Self {
         Self { kind, source, line: tree.line, body: Body::Tree(tree), poll: None }
-    }
-
-    /// Its content as a tree. `None` if it is JSON of more than [`MAX_TREE`](super::MAX_TREE) bytes, or nested
-    /// deeper than [`MAX_DEPTH`](super::MAX_DEPTH).
-    pub fn tree(&self) -> Option<Cow<'_, Node>> {
-        match &self.body {
-            Body::Tree(tree) => Some(Cow::Borrowed(tree)),
-            Body::Json(json) => super::parse(json, self.line).map(Cow::Owned),
-        }
     }
 }

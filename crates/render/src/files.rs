@@ -36,12 +36,12 @@ pub(crate) fn listed(inputs: &[Input]) -> Vec<File<'_>> {
 
 /// `3 read, 1 not read, 2 ignored`; nothing if all files were read.
 pub(crate) fn counts(inputs: &[Input]) -> Option<String> {
-    let all = listed(inputs);
-    let number = |name: &str| all.iter().filter(|file| file.state == name).count();
-    let names = ["read", "read in part", "not read", "ignored"].into_iter();
-    let counts: Vec<String> = names
-        .filter(|name| number(name) > 0)
-        .map(|name| format!("{} {name}", number(name)))
-        .collect();
-    (number("read") < all.len()).then(|| counts.join(", "))
+    let number = |state| {
+        inputs.iter().flat_map(Input::files).filter(|file| file.outcome.state == state).count()
+    };
+    let [not_read, partly_read, read, ignored] = STATES.map(|(state, name)| (number(state), name));
+    let counts =
+        [read, partly_read, not_read, ignored].into_iter().filter(|(number, _)| *number > 0);
+    let counts: Vec<String> = counts.map(|(number, name)| format!("{number} {name}")).collect();
+    (not_read.0 + partly_read.0 + ignored.0 > 0).then(|| counts.join(", "))
 }

@@ -83,6 +83,13 @@ impl Node {
         if let Value::List { items, .. } = &self.value { items } else { &[] }
     }
 
+    /// Says whether an object or a list may have had more in it.
+    pub(crate) fn set_open(&mut self, is_open: bool) {
+        if let Value::List { open, .. } | Value::Object { open, .. } = &mut self.value {
+            *open = is_open;
+        }
+    }
+
     /// Whether it is an object or a list that may have had more in it.
     pub fn is_open(&self) -> bool {
         matches!(self.value, Value::List { open: true, .. } | Value::Object { open: true, .. })

@@ -181,9 +181,7 @@ pub(super) fn push(node: &mut Node, path: &str, item: Node) {
 
 /// Says whether the object or list at a path may have had more in it.
 pub(super) fn set_open(node: &mut Node, path: &str, is_open: bool) {
-    if let Some(Node { value: Value::List { open, .. } | Value::Object { open, .. }, .. }) =
-        node.get_mut(path)
-    {
-        *open = is_open;
+    if let Some(inner) = node.get_mut(path) {
+        inner.set_open(is_open);
     }
 }

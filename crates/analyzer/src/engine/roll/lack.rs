@@ -47,15 +47,9 @@ pub(super) fn find(replies: &Replies, view: &View<'_>, checks: &[&'static Check]
     }
     let answered = members().fold(Endpoints::default(), |all, server| all.or(server.answered));
     let basic = Endpoints::of(&BASIC).and(needed);
+    let has_api_streams = view.jsz().iter().any(|record| record.from_api);
     if basic.count() > 2 && basic.without(answered).count() * 2 > basic.count() {
-        let endpoints: BTreeSet<&Endpoint> = view.sightings().map(|one| &one.endpoint).collect();
-        // A reply that was derived from another one is not in the input.
-        let asked = &view.header().asked.endpoints;
-        let endpoints: Vec<_> =
-            endpoints.into_iter().filter(|it| asked.is_empty() || asked.contains(it)).collect();
-        let has_more = endpoints.is_empty() || view.jsz().iter().any(|record| record.from_api);
-        let endpoints = endpoints.into_iter().filter(|_| !has_more);
-        return vec![Lack::AllBut(endpoints.cloned().collect())];
+        return vec![Lack::AllBut(if has_api_streams { Vec::new() } else { endpoints_in(view) })];
     }
     let without = |endpoint: Endpoint, applies: fn(&Answering) -> bool| {
         let lacks = |server: &&Answering| applies(server) && !server.answered.contains(&endpoint);
@@ -66,9 +60,15 @@ pub(super) fn find(replies: &Replies, view: &View<'_>, checks: &[&'static Check]
     let unlisted =
         view.servers_without_streams().into_iter().filter_map(|id| replies.servers.get(id));
     let streams = names(unlisted.filter(|_| needed.contains(&Endpoint::JSZ))).map(Lack::Streams);
-    let has_some = view.jsz().iter().any(|record| record.from_api);
-    let streams = streams.map(|lack| if has_some { Lack::OtherStreams } else { lack });
+    let streams = streams.map(|lack| if has_api_streams { Lack::OtherStreams } else { lack });
     [varz, jsz, streams].into_iter().flatten().collect()
+}
+
+/// The endpoints that the input has replies of. A reply that was derived from another one is not in the input.
+fn endpoints_in(view: &View<'_>) -> Vec<Endpoint> {
+    let seen: BTreeSet<&Endpoint> = view.sightings().map(|one| &one.endpoint).collect();
+    let asked = &view.header().asked.endpoints;
+    seen.into_iter().filter(|it| asked.is_empty() || asked.contains(it)).cloned().collect()
 }
 
 /// Their names in order; `None` if there is no server.

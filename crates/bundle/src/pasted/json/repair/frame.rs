@@ -29,9 +29,7 @@ impl Frame {
     }
 
     pub(super) fn set_open(&mut self) {
-        if let Value::List { open, .. } | Value::Object { open, .. } = &mut self.node.value {
-            *open = true;
-        }
+        self.node.set_open(true);
     }
 
     pub(super) fn mark_gap(&mut self) {

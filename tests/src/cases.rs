@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::Finding;
+use nats_hindsight_analyzer::report::{Finding, Piece};
 pub use nats_hindsight_cases::cases::*;
 
 use crate::recording::Recording;
@@ -40,11 +40,19 @@ pub fn in_a_row(fixture: &str, epoch: usize) -> Recording {
     all
 }
 
-/// What a reader misses in a finding: a short sentence, a certainty, or a first step.
+/// What a reader misses in a finding: a short sentence, a certainty, or a first step with a command that only reads.
 pub fn unclear(finding: &Finding) -> Option<String> {
     let says = finding.says.to_string();
-    let is_clear = !says.is_empty()
-        && plain::width(&says) <= 60
+    let texts = finding.says.pieces().iter().filter_map(|piece| match piece {
+        Piece::Text(text) => Some(text.as_str()),
+        Piece::Name(_) => None,
+    });
+    let words: String = texts.collect();
+    let first = finding.commands.first();
+    let can_be_run = first.is_some_and(|first| !first.command.is_empty() && !first.changes);
+    let is_clear = can_be_run
+        && !says.is_empty()
+        && plain::width(&words) <= 110
         && !finding.sure.because.is_empty()
         && !finding.steps.is_empty()
         && finding.steps.iter().all(|step| !step.is_empty());

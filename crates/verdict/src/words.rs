@@ -40,6 +40,24 @@ pub fn bytes(bytes: u64) -> String {
     }
 }
 
+/// A whole number with its thousands separated, as the `nats` tool prints it: `6,000`.
+pub fn number(number: u64) -> String {
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (at, digit) in digits.chars().enumerate() {
+        if at > 0 && (digits.len() - at).is_multiple_of(3) {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+/// A measured number and its noun: `1 message`, `6,000 messages`.
+pub fn quantity(amount: u64, one: &str, many: &str) -> String {
+    format!("{} {}", number(amount), if amount == 1 { one } else { many })
+}
+
 /// The smallest unit in which a duration is shown, in milliseconds.
 fn grain(millis: i64) -> i64 {
     match millis {

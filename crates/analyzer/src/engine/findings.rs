@@ -47,7 +47,12 @@ pub(super) fn findings(
             summary: open.draft.summary,
             sure: open.draft.claim.certainty(0),
             steps: Vec::new(),
+            commands: Vec::new(),
+            why: None,
+            measure: None,
+            momentary: open.draft.claim.is_event(),
             explained_by: None,
+            also_explained_by: Vec::new(),
             told_by: None,
             claim: open.draft.claim,
             opened: open.opened,
@@ -70,6 +75,13 @@ pub(super) fn findings(
         }
     };
     intervals.into_iter().map(finding).collect()
+}
+
+/// The first paragraph of that section on the page of a check.
+pub(super) fn why_it_matters(page: &str) -> Option<String> {
+    let (_, section) = page.split_once("## Why it matters")?;
+    let lines = section.trim_start().lines().take_while(|line| !line.trim().is_empty());
+    Some(lines.map(str::trim).collect::<Vec<_>>().join(" "))
 }
 
 fn evidence(fact: Fact, epoch: usize) -> Evidence {

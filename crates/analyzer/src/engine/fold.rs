@@ -7,8 +7,9 @@ use smol_str::SmolStr;
 
 use super::by_subject::BySubject;
 use super::intervals::{Intervals, NOT_RECORDED, PlacedVerdict};
+use super::measures::Measures;
 use super::numbers::{Number, Numbers};
-use super::options::{Checks, Options};
+use super::options::{Checks, Extent, Options};
 use super::overview::{Histories, Joins};
 use super::roll::{Blame, Lack, Presence, RollCall};
 use super::suspicions::Suspicions;
@@ -16,7 +17,7 @@ use super::unknowns::{Cause, Unknowns};
 use crate::check::Check;
 use crate::report::{CheckTotals, Pause, Subject, is_gap};
 use crate::verdict::{
-    Closing, EpochContext, Judgement, Plain, Reason, Subjects, UNKNOWN, Verdict, Why,
+    Closing, EpochContext, Judgement, Plain, Reading, Reason, Subjects, UNKNOWN, Verdict, Why,
 };
 
 /// One verdict, as the author of a check wants to see it.
@@ -49,7 +50,9 @@ type WithoutFacet = (BTreeSet<usize>, BTreeSet<Subject>);
 pub(super) struct Fold<'a> {
     pub(super) checks: Checks,
     pub(super) options: &'a Options,
+    pub(super) extent: Extent,
     pub(super) numbers: Numbers,
+    pub(super) measures: Measures,
     /// By check and subject.
     pub(super) intervals: Vec<BySubject>,
     pub(super) totals: Vec<CheckTotals>,
@@ -71,7 +74,7 @@ pub(super) struct Fold<'a> {
 }
 
 impl<'a> Fold<'a> {
-    pub(super) fn new(checks: &Checks, options: &'a Options) -> Self {
+    pub(super) fn new(checks: &Checks, options: &'a Options, extent: Extent) -> Self {
         let totals = |check: &&'static Check| CheckTotals {
             code: check.code,
             subjects: 0,
@@ -83,7 +86,9 @@ impl<'a> Fold<'a> {
         Self {
             checks: Arc::clone(checks),
             options,
+            extent,
             numbers: Numbers::default(),
+            measures: Measures::default(),
             intervals: checks.iter().map(|_| BySubject::default()).collect(),
             totals: checks.iter().map(totals).collect(),
             unknowns: Unknowns::default(),
@@ -148,6 +153,7 @@ impl<'a> Fold<'a> {
         for (subjects, verdicts) in &judgement.plain {
             self.add_plain(check, &placed, (subjects, verdicts), &mut blame);
         }
+        self.add_readings(check, context, judgement.readings);
         self.names.extend(judgement.names);
         for allowed in judgement.exceptions {
             self.exceptions.entry((check, allowed)).or_default().insert(epoch);
@@ -158,6 +164,21 @@ impl<'a> Fold<'a> {
             subjects.insert(subject);
         }
         self.add_left_out(check, context, judgement.others, &mut blame);
+    }
+
+    /// Adds what a check measured, after its verdicts.
+    fn add_readings(
+        &mut self,
+        check: usize,
+        context: &EpochContext,
+        readings: Vec<(Arc<Subject>, Reading)>,
+    ) {
+        for (subject, reading) in readings {
+            let number = self.numbers.of(subject);
+            let of = self.intervals[check].get(number);
+            let is_found = of.and_then(|of| of.verdict_in(context.epoch)) == Some("finding");
+            self.measures.add((check, number), reading, context, is_found);
+        }
     }
 
     /// Adds the verdicts on the subjects of a table, those that follow each other and are equal at once.
@@ -254,6 +275,7 @@ impl<'a> Fold<'a> {
     ) {
         self.add_presence(presence);
         self.numbers.end_epoch();
+        self.measures.end_epoch(context.epoch);
         self.intervals.iter_mut().for_each(BySubject::end_epoch);
         let down = self.checks.iter().position(|check| check.code == SERVICE_DOWN);
         let intervals = down.map(|check| &self.intervals[check]);

@@ -15,7 +15,7 @@ use super::fold::Fold;
 use super::intervals::Intervals;
 use super::judge::{GENERATION, cache};
 use super::observe::observe;
-use super::options::{Checks, Options};
+use super::options::{Checks, Extent, Options};
 use super::overview::Caveat;
 use super::range::Range;
 use super::report::{order, show_name};
@@ -24,7 +24,8 @@ use super::unknowns::Unknowns;
 use super::{EngineError, overview, pool};
 use crate::pace::Pace;
 use crate::report::{
-    BlindSpot, EpochRow, Finding, Headline, Problem, Report, SystemReport, fingerprint,
+    BlindSpot, EpochRow, Finding, Headline, Problem, Report, Story, SystemReport, fingerprint,
+    rfc3339,
 };
 use crate::verdict::EpochContext;
 
@@ -84,7 +85,13 @@ impl<'a> Follower<'a> {
             options,
             pool: pool(options.threads)?,
             cache: cache(&checks),
-            timeline: Timeline::new(label.to_owned(), &checks, options, Vec::new()),
+            timeline: Timeline::new(
+                label.to_owned(),
+                &checks,
+                options,
+                Extent::Findings,
+                Vec::new(),
+            ),
             checks,
             collectors: Vec::new(),
             count: 0,
@@ -102,7 +109,8 @@ impl<'a> Follower<'a> {
         self.count += 1;
         let Self { pool, checks, options, cache, timeline, .. } = self;
         let row = pool.install(|| {
-            let observed = observe(epoch, checks, &options.settings, &context, cache);
+            let observed =
+                observe(epoch, checks, &options.settings, Extent::Findings, &context, cache);
             timeline.judge(observed, track)
         });
         let (findings, blind) = self.now(&row);
@@ -138,6 +146,7 @@ impl<'a> Follower<'a> {
             range: None,
             system: self.timeline.label.clone(),
             headline: Headline::default(),
+            story: Story::default(),
             events: Vec::new(),
             epochs: vec![last.clone()],
             findings: self.findings(),
@@ -221,7 +230,8 @@ impl<'a> Follower<'a> {
             show_name(&mut finding.subject, &fold.names);
         }
         all.order_by(|a, b| order(a).cmp(&order(b)));
-        overview::explain(&mut all);
+        let end = self.collectors.iter().map(|collector| collector.last).max();
+        overview::explain(&mut all, &end.map(rfc3339).unwrap_or_default());
         all
     }
 

@@ -12,7 +12,7 @@ use nats_hindsight_model::systems::System;
 use rayon::ThreadPool;
 
 use super::observe::observe;
-use super::options::{Checks, Options};
+use super::options::{Checks, Extent, Options};
 use super::overview::Unread;
 use super::prefetch::Prefetch;
 use super::timeline::{Judged, Timeline, Track};
@@ -31,6 +31,7 @@ const MANY_PAGES: usize = 2000;
 pub(super) struct Job<'a> {
     pub(super) intake: &'a Intake,
     pub(super) options: &'a Options,
+    pub(super) extent: Extent,
     pub(super) checks: &'a Checks,
     pub(super) pool: &'a ThreadPool,
     pub(super) progress: &'a Progress<'a>,
@@ -42,7 +43,8 @@ impl Job<'_> {
     /// Judges one system. `done` counts the epochs of all systems.
     pub(super) fn judge(&self, system: &System, done: &mut usize) -> Result<Judged, Stopped> {
         let tracks = (0..system.tracks.len()).map(|track| self.track(system, track)).collect();
-        let mut timeline = Timeline::new(system.label.clone(), self.checks, self.options, tracks);
+        let mut timeline =
+            Timeline::new(system.label.clone(), self.checks, self.options, self.extent, tracks);
         let contexts = contexts(system, self.intake);
         let prefetch = Prefetch::of(self.window(system));
         let at_a_time = system.epochs.len().clamp(1, prefetch.window());
@@ -60,7 +62,14 @@ impl Job<'_> {
                     let (index, cache, prefetch) = (&self.intake.epochs[*at], &cache, &prefetch);
                     scope.spawn_fifo(move |_| {
                         prefetch.fill(epoch, || {
-                            observe(index, self.checks, &self.options.settings, context, cache)
+                            observe(
+                                index,
+                                self.checks,
+                                &self.options.settings,
+                                self.extent,
+                                context,
+                                cache,
+                            )
                         });
                     });
                 };

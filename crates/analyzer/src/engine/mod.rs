@@ -12,6 +12,7 @@
 //! | `timeline` | lets the checks judge these facts, one epoch after the other |
 //! | `rounding`, `suspicions` | keep what rounded numbers do not decide, and what one epoch cannot prove |
 //! | `fold` | turns verdicts into intervals, by the `numbers` of their subjects |
+//! | `measures`, `thinned` | keep the numbers that checks measure, for curves |
 //! | `report` | makes the report of a system from its intervals and gaps |
 //!
 //! While an epoch is judged, the next few are observed in parallel, so memory does not grow with the
@@ -26,6 +27,7 @@ mod follow;
 mod identify;
 mod intervals;
 mod judge;
+mod measures;
 mod numbers;
 mod observe;
 mod options;
@@ -38,6 +40,7 @@ mod roll;
 mod rounding;
 mod stale;
 mod suspicions;
+mod thinned;
 mod timeline;
 mod unknowns;
 
@@ -55,6 +58,7 @@ pub(crate) use collector_gaps::noted_causes;
 pub use fold::VerdictRow;
 pub use follow::{Follower, News};
 pub(crate) use observe::unknown_lines;
+use options::Extent;
 pub use options::Options;
 
 use timeline::Judged;
@@ -101,7 +105,17 @@ pub fn analyze(
     options: &Options,
     progress: &Progress<'_>,
 ) -> Result<Report, EngineError> {
-    Ok(report(intake, options, progress)?.0)
+    Ok(report(intake, options, Extent::Findings, progress)?.0)
+}
+
+/// Judges a recording, and collects in the same pass the figures that a page shows: the curves of findings, and why
+/// they matter.
+pub fn analyze_with_figures(
+    intake: &Intake,
+    options: &Options,
+    progress: &Progress<'_>,
+) -> Result<Report, EngineError> {
+    Ok(report(intake, options, Extent::Figures, progress)?.0)
 }
 
 /// Judges the systems of a recording one after the other. `each` gets the report of each as soon as it
@@ -113,7 +127,9 @@ pub fn each_system(
     progress: &Progress<'_>,
     each: &mut dyn FnMut(SystemReport, Vec<Problem>) -> ControlFlow<()>,
 ) -> Result<Vec<Problem>, EngineError> {
-    each_judged(intake, options, progress, &mut |judged| each(judged.report, judged.problems))
+    each_judged(intake, options, Extent::Findings, progress, &mut |judged| {
+        each(judged.report, judged.problems)
+    })
 }
 
 /// Judges a recording, and returns every single verdict beside the report, sorted.
@@ -122,7 +138,8 @@ pub fn verdicts(
     options: Options,
 ) -> Result<(Report, Vec<VerdictRow>), EngineError> {
     let options = Options { keep_verdicts: true, ..options };
-    let (report, mut verdicts) = report(intake, &options, &|_, _| ControlFlow::Continue(()))?;
+    let (report, mut verdicts) =
+        report(intake, &options, Extent::Findings, &|_, _| ControlFlow::Continue(()))?;
     verdicts.order();
     Ok((report, verdicts))
 }
@@ -152,6 +169,7 @@ pub(crate) fn pool(threads: Option<usize>) -> Result<ThreadPool, EngineError> {
 fn each_judged(
     intake: &Intake,
     options: &Options,
+    extent: Extent,
     progress: &Progress<'_>,
     each: &mut dyn FnMut(Judged) -> ControlFlow<()>,
 ) -> Result<Vec<Problem>, EngineError> {
@@ -159,8 +177,15 @@ fn each_judged(
     let checks = options.selected();
     let (systems, grouping) = systems::group(&identify::epochs(intake, &pool));
     let unread = OnceLock::new();
-    let job =
-        judge::Job { intake, options, checks: &checks, pool: &pool, progress, unread: &unread };
+    let job = judge::Job {
+        intake,
+        options,
+        extent,
+        checks: &checks,
+        pool: &pool,
+        progress,
+        unread: &unread,
+    };
     let mut done = 0;
     for system in &systems {
         if each(job.judge(system, &mut done)?).is_break() {
@@ -175,10 +200,11 @@ fn each_judged(
 fn report(
     intake: &Intake,
     options: &Options,
+    extent: Extent,
     progress: &Progress<'_>,
 ) -> Result<(Report, Vec<VerdictRow>), EngineError> {
     let (mut reports, mut of_systems, mut verdicts) = (Vec::new(), Vec::new(), Vec::new());
-    let mut problems = each_judged(intake, options, progress, &mut |judged| {
+    let mut problems = each_judged(intake, options, extent, progress, &mut |judged| {
         reports.push(judged.report);
         of_systems.extend(judged.problems);
         verdicts.extend(judged.verdicts);

@@ -14,6 +14,7 @@ use rayon::prelude::*;
 
 use super::collector_gaps::{CollectorGaps, noted_causes};
 use super::coverage::Requests;
+use super::options::Extent;
 use super::overview::Joins;
 use super::roll::Replies;
 use crate::check::{Check, Opaque, Scan};
@@ -76,6 +77,7 @@ pub(super) fn observe(
     index: &EpochIndex,
     checks: &[&'static Check],
     settings: &Settings,
+    extent: Extent,
     context: &EpochContext,
     cache: &DecodeCache,
 ) -> Observed {
@@ -92,7 +94,7 @@ pub(super) fn observe(
     };
     let run = |check: &&'static Check| {
         let view = View::new(&epoch, check.endpoints(), &joins);
-        run_check(check, &view.with_settings(check.reads_settings()), settings, context)
+        run_check(check, &view.with_settings(check.reads_settings()), settings, extent, context)
     };
     let of_most = || joins_of_most(&epoch, checks, &joins);
     let (outputs, of_most) = if cache.threads() > 1 {
@@ -102,7 +104,8 @@ pub(super) fn observe(
         // If all threads have an epoch of their own, they would only wait for each other's joins.
         (checks.iter().map(run).collect(), of_most())
     };
-    let of_bound = |bound| observe(bound, checks, settings, &context, cache).outputs;
+    let of_bound =
+        |bound| observe(bound, checks, settings, Extent::Findings, &context, cache).outputs;
     let observed = Observed {
         outputs,
         bounds: index.bounds().map(|both| both.each_ref().map(of_bound)),
@@ -138,12 +141,14 @@ fn run_check(
     check: &'static Check,
     view: &View<'_>,
     settings: &Settings,
+    extent: Extent,
     context: EpochContext,
 ) -> CheckOutput {
     let run = || match &check.scan {
         Scan::Follow(follow) => CheckOutput::Facts((follow.observe)(view)),
         Scan::Epoch(scan) => {
-            let mut judging = Judging::new(CheckSettings::new(check, settings), context);
+            let mut judging = Judging::new(CheckSettings::new(check, settings), context)
+                .measuring(extent == Extent::Figures);
             scan(view, &mut judging);
             CheckOutput::Verdicts(judging.finish())
         }

@@ -12,6 +12,14 @@ use crate::{inventory, registry};
 /// The checks of a run, in the order of their codes.
 pub(super) type Checks = Arc<[&'static Check]>;
 
+/// How much a report holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Extent {
+    Findings,
+    /// Also the figures, which cost time and memory in every epoch.
+    Figures,
+}
+
 /// What is to be judged, and how.
 pub struct Options {
     /// The checks to run.

@@ -7,14 +7,15 @@ use nats_hindsight_model::order::Order as _;
 use rayon::ThreadPool;
 use smol_str::SmolStr;
 
-use super::findings::{Epochs, findings};
+use super::findings::{Epochs, findings, why_it_matters};
 use super::fold::Fold;
 use super::intervals::Intervals;
+use super::options::Extent;
 use super::overview::{self, Caveat, Unread};
 use super::range::Range;
 use super::unknowns::MAX_SUBJECTS;
 use crate::report::{
-    CoverageRow, EpochRow, Exception, Finding, Headline, Subject, SystemReport, Unseen,
+    CoverageRow, EpochRow, Exception, Finding, Headline, Story, Subject, SystemReport, Unseen,
 };
 use crate::verdict::UNKNOWN;
 
@@ -52,6 +53,7 @@ impl Fold<'_> {
             services: self.histories.services(&self.names),
             pauses: std::mem::take(&mut self.pauses),
             headline: Headline::default(),
+            story: Story::default(),
             events: Vec::new(),
             coverage,
             epochs,
@@ -82,11 +84,17 @@ impl Fold<'_> {
         let uuid = |at: usize| epochs.get(at).map(|row| row.uuid.as_str());
         let epochs = Epochs { count: epochs.len(), uuid: &uuid };
         let mut all: Vec<Finding> = Vec::new();
-        for (intervals, check) in self.intervals.iter_mut().zip(&*self.checks) {
+        for (at, (intervals, check)) in self.intervals.iter_mut().zip(&*self.checks).enumerate() {
             for number in intervals.with_findings(&Intervals::has_any) {
                 let subject = self.numbers.subject(number);
-                let findings = findings(intervals.remove(number), check, subject, &epochs);
-                all.extend(findings.into_iter().filter(|finding| range.touches(finding)));
+                let mut findings = findings(intervals.remove(number), check, subject, &epochs);
+                findings.retain(|finding| range.touches(finding));
+                for finding in findings.iter_mut().filter(|_| self.extent == Extent::Figures) {
+                    finding.why = why_it_matters(check.page);
+                    finding.measure =
+                        self.measures.of((at, number), finding, (epochs.count, &self.pauses));
+                }
+                all.extend(findings);
             }
         }
         all.order_by(|a, b| order(a).cmp(&order(b)));

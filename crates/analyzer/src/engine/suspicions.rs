@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::overview::names_with_kind;
+use super::overview::Names;
 use super::unknowns::MAX_SUBJECTS;
 use crate::check::Check;
 use crate::report::{Sentence, Subject, Unproven};
@@ -73,8 +73,10 @@ impl Suspicions {
             (_, Vec<_>),
         )| {
             subjects.iter_mut().for_each(&show);
-            let (named, count) =
-                (names_with_kind(&subjects.iter().collect::<Vec<_>>()), subjects.len());
+            let (named, count) = (
+                Names::among(&subjects).with_kind(&subjects.iter().collect::<Vec<_>>()),
+                subjects.len(),
+            );
             subjects.truncate(MAX_SUBJECTS);
             let (says, proof) =
                 (suspicion.says(&named, count > 1), Sentence::from(suspicion.proof()));

@@ -13,7 +13,7 @@ use rayon::prelude::*;
 use super::coverage::Coverage;
 use super::fold::{Fold, VerdictRow};
 use super::observe::{CheckOutput, EpochSummary, Observed};
-use super::options::{Checks, Options};
+use super::options::{Checks, Extent, Options};
 use super::overview::Unread;
 use super::roll::RollCall;
 use super::rounding;
@@ -95,6 +95,7 @@ impl<'a> Timeline<'a> {
         label: String,
         checks: &Checks,
         options: &'a Options,
+        extent: Extent,
         tracks: Vec<Track>,
     ) -> Self {
         Self {
@@ -102,7 +103,7 @@ impl<'a> Timeline<'a> {
             checks: Arc::clone(checks),
             label,
             tracks,
-            fold: Fold::new(checks, options),
+            fold: Fold::new(checks, options, extent),
             coverage: Coverage::default(),
             problems: Vec::new(),
         }
@@ -145,6 +146,7 @@ impl<'a> Timeline<'a> {
         let clusters = census.map(|census| track_state.tracker.next_epoch(census, context.time));
         let servers = census.map(|census| &**census).zip(clusters.as_deref());
         let roll = RollCall::of(replies, servers, context.time);
+        let extent = self.fold.extent;
         // Checks do not depend on each other, so they judge in parallel.
         let mut judgements: Vec<Option<Judgement>> = outputs
             .into_par_iter()
@@ -153,7 +155,8 @@ impl<'a> Timeline<'a> {
             .with_max_len(1)
             .map(|((output, state), check)| {
                 let state = state.as_mut().filter(|_| in_order);
-                let mut judgement = judgement(check, self.options, output, state, context)?;
+                let mut judgement =
+                    judgement(check, (self.options, extent), output, state, context)?;
                 gaps.correct(&mut judgement, check.endpoints(), check.required);
                 Some(judgement)
             })
@@ -201,7 +204,13 @@ impl<'a> Timeline<'a> {
         let states = self.tracks[track].bounds.get_or_insert_with(|| [checks; 2].map(first_states));
         for (at, outputs) in least.into_iter().zip(most).enumerate() {
             let mut judge = |bound: usize, output| {
-                judgement(checks[at], options, output, states[bound][at].as_mut(), context)
+                judgement(
+                    checks[at],
+                    (options, Extent::Findings),
+                    output,
+                    states[bound][at].as_mut(),
+                    context,
+                )
             };
             if let (Some(printed), Some(least), Some(most)) =
                 (&mut judgements[at], judge(0, outputs.0), judge(1, outputs.1))
@@ -253,7 +262,7 @@ impl<'a> Timeline<'a> {
 /// follows the sequence and has no state to compare with.
 fn judgement(
     check: &'static Check,
-    options: &Options,
+    (options, extent): (&Options, Extent),
     output: CheckOutput,
     state: Option<&mut Opaque>,
     context: EpochContext,
@@ -263,7 +272,7 @@ fn judgement(
         (Scan::Follow(follow), CheckOutput::Facts(facts)) => {
             let settings = CheckSettings::new(check, &options.settings);
             let state: &mut (dyn Any + Send) = &mut **state?;
-            let mut judging = Judging::new(settings, context);
+            let mut judging = Judging::new(settings, context).measuring(extent == Extent::Figures);
             let judged = catch_unwind(AssertUnwindSafe(|| {
                 (follow.judge)(state, facts.as_ref(), &mut judging);
             }));

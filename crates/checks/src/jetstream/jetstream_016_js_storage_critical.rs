@@ -1,4 +1,4 @@
-//! `JETSTREAM_016`: a server has no room left for file streams.
+//! `JETSTREAM_016`: the JetStream file storage of a server is full.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
@@ -7,12 +7,12 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_016",
     slug: "js-storage-critical",
-    title: "a server has no room left for file streams",
+    title: "JetStream file storage is full or nearly full",
     severity: Severity::Critical,
     category: "Saturation",
     thresholds: &[&CRITICAL],
@@ -22,7 +22,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static CRITICAL: Threshold =
-    Threshold::percent("critical", 95, "share of the limit from which on it is a finding");
+    Threshold::percent("critical", 95, "share of max_file_store at which it is reported");
 
 struct JsStorageCritical;
 
@@ -38,12 +38,21 @@ impl RowCheck for JsStorageCritical {
 
     fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
         let level = Level::of_jetstream(server, server::JS_STORAGE, server::JS_MAX_STORAGE)?;
-        level.judge(&CRITICAL, open, at, |level| {
-            let step =
-                Phrase::from("raise max_file of ").subject().text(", or delete from its streams");
-            let claim = Claim::new(Verb::HAVE, "no room left for file streams", step)
-                .detail(format!("{} % used", level.percent()));
-            Bad::new(Severity::Critical, claim, level.in_words("bytes"))
+        let storage = (|used| Reading::bytes("file storage", used), "max_file_store");
+        level.measured(server.subject(), storage, at).judge(&CRITICAL, open, at, |level| {
+            let step = Phrase::from("raise max_file_store on ")
+                .subject()
+                .text(" and restart it, or purge its largest streams");
+            let state = if level.percent() < 100 { "nearly out" } else { "out" };
+            let used =
+                format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));
+            let claim = Claim::new(Verb::BE, format!("{state} of JetStream file storage"), step)
+                .run(Command::new("nats server report jetstream --host={server}"))
+                .detail(used.as_str())
+                .afterwards(
+                    Phrase::from("to find the cause, check which streams grew on ").subject(),
+                );
+            Bad::new(Severity::Critical, claim, format!("file streams use {used}"))
         })
     }
 }

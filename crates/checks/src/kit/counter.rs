@@ -5,6 +5,7 @@ use jiff::Timestamp;
 use super::{Bad, Hidden};
 use crate::settings::Threshold;
 use crate::verdict::{Judging, Reason, millis_between};
+use crate::words::quantity;
 
 /// How often something has to have happened to be told in the first epoch.
 pub(crate) static PER_HOUR: Threshold = Threshold::count(
@@ -17,13 +18,19 @@ pub(crate) const HOUR_MS: i64 = 3_600_000;
 
 /// A counter of a process in the last epoch that had it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Counter(Option<(u64, Timestamp)>);
+pub(crate) struct Counter {
+    last: Option<(u64, Timestamp)>,
+    /// The trouble since the last epoch without any.
+    in_a_row: u64,
+}
 
 /// How often something happened that should not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Trouble {
     /// How often.
     pub(crate) count: u64,
+    /// The same together with the epochs before, as far as each had trouble: the number for the whole finding.
+    total: u64,
     /// Whether that is since the start of the process, because there is no epoch before.
     since_start: bool,
 }
@@ -31,7 +38,7 @@ pub(crate) struct Trouble {
 impl Counter {
     /// How much is new since the epoch before. All that another process counted is new.
     pub(crate) fn growth(&mut self, count: u64, process_start: Timestamp) -> Result<u64, Hidden> {
-        match self.0.replace((count, process_start)) {
+        match self.last.replace((count, process_start)) {
             None => Err(Reason::FirstEpoch.into()),
             Some((before, start)) if start == process_start => Ok(count.saturating_sub(before)),
             // A new process never starts earlier, but a start that was derived from an uptime may seem to.
@@ -51,13 +58,19 @@ impl Counter {
     ) -> Result<Option<Trouble>, Hidden> {
         let least = least.max(1);
         match self.growth(count, process_start) {
-            Ok(new) => Ok((new >= least).then_some(Trouble { count: new, since_start: false })),
+            Ok(count) => {
+                self.in_a_row = if count < least { 0 } else { self.in_a_row.saturating_add(count) };
+                let trouble = Trouble { count, total: self.in_a_row, since_start: false };
+                Ok((count >= least).then_some(trouble))
+            }
             // So few are not enough, whenever they happened.
             Err(_) if count < least => Ok(None),
             Err(hidden) => {
                 let age_ms = millis_between(process_start, at.context.time);
                 let often = is_often(count, at.settings.count(&PER_HOUR), age_ms);
-                often.then_some(Some(Trouble { count, since_start: true })).ok_or(hidden)
+                often
+                    .then_some(Some(Trouble { count, total: count, since_start: true }))
+                    .ok_or(hidden)
             }
         }
     }
@@ -73,8 +86,15 @@ impl Trouble {
     pub(crate) fn and(self, other: Self) -> Self {
         Self {
             count: self.count.saturating_add(other.count),
+            total: self.total.saturating_add(other.total),
             since_start: self.since_start && other.since_start,
         }
+    }
+
+    /// `1 slow consumer`, or `7 slow consumers since it started` if no earlier epoch shows what is new.
+    pub(crate) fn counted(self, one: &str, many: &str) -> String {
+        let since = if self.since_start { " since it started" } else { "" };
+        format!("{}{since}", quantity(self.total, one, many))
     }
 
     /// `7 since the epoch before`.

@@ -20,8 +20,8 @@ pub(crate) trait Grouped: Entity {
     type Peer: Peer;
     /// The columns that tell of the group.
     const GROUP: &'static [&'static Declared];
-    /// What a member is called, and how it stands to its server.
-    const MEMBER: [&'static str; 2] = ["replica", "on "];
+    /// What a member is called.
+    const MEMBER: &'static str = "replica";
     /// Name of the leader, and since when it leads if that is told.
     fn leader(seen: &Seen<'_, Self>) -> Result<(SmolStr, Option<Timestamp>), Hidden>;
     /// The members that any server names.

@@ -1,11 +1,14 @@
 //! How much of a limit is used.
 
+use std::sync::Arc;
+
 use nats_hindsight_model::rows::tables::{Server, server};
 use nats_hindsight_model::rows::{Cell, Column};
 
 use super::{Bad, Hidden, Judged, Outcome, Seen};
+use crate::report::Subject;
 use crate::settings::Threshold;
-use crate::verdict::Judging;
+use crate::verdict::{Judging, Reading};
 use crate::words;
 
 /// Points below the threshold at which a level closes.
@@ -59,14 +62,31 @@ impl Level {
         Self { used: self.used.max(other.used), ..self }
     }
 
-    /// The level in numbers: `90 of 100 messages, 90 %`.
-    pub(crate) fn in_words(self, unit: &str) -> String {
-        let percent = self.percent();
-        if unit == "bytes" {
-            let (used, limit) = (words::bytes(self.used), words::bytes(self.limit));
-            return format!("{used} of {limit}, {percent} %");
+    /// Notes the level for the curve of a finding. `reading` makes a reading of what is used, and `setting` is the
+    /// name of the limit.
+    pub(crate) fn measured(
+        self,
+        subject: &Arc<Subject>,
+        (reading, setting): (impl FnOnce(u64) -> Reading, &'static str),
+        at: &Judging<'_>,
+    ) -> Self {
+        if self.limit > 0 {
+            at.measure(subject, reading(self.used).limit(setting, self.limit));
         }
-        format!("{} of {} {unit}, {percent} %", self.used, self.limit)
+        self
+    }
+
+    /// What is used and its limit: `90 of 100 messages`, or `977 KiB of 1 MiB` if the unit is `bytes`.
+    pub(crate) fn of_limit(self, unit: &str) -> String {
+        if unit == "bytes" {
+            return format!("{} of {}", words::bytes(self.used), words::bytes(self.limit));
+        }
+        format!("{} of {} {unit}", words::number(self.used), words::number(self.limit))
+    }
+
+    /// The same with the share: `90 of 100 messages, 90 %`.
+    pub(crate) fn in_words(self, unit: &str) -> String {
+        format!("{}, {} %", self.of_limit(unit), self.percent())
     }
 
     /// The used share in percent, rounded down.

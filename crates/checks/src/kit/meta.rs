@@ -195,7 +195,7 @@ impl Entity for JetStream {
 
 impl Grouped for JetStream {
     type Peer = MetaPeer;
-    const MEMBER: [&'static str; 2] = ["member", ""];
+    const MEMBER: &'static str = "peer";
     const GROUP: &'static [&'static Declared] = &[
         jetstream::DISABLED.declared(),
         jetstream::META.declared(),

@@ -12,14 +12,20 @@ use super::hidden::Hidden;
 use super::member::Member;
 use super::{Bad, Judged, Outcome};
 use crate::report::{Severity, Subject, rfc3339};
-use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Suspicion, Verb, millis_between};
+use crate::words::duration_ms;
 
 /// Elections take up to ten seconds. A group that has no leader for longer is in trouble.
 const ELECTION_MS: i64 = 20_000;
 
 /// A gateway that was never reached counts for the quorum of the meta group, as does a peer that was left
 /// behind.
-const FIND_UNSEEN: &str = "check that all gateways of the configuration connect";
+const FIND_UNSEEN: &str = "check that every configured gateway is connected";
+
+/// Shows the servers that run JetStream and the meta group. Unlike `nats stream info`, it answers without a leader.
+const REPORT: &str = "nats server report jetstream";
+
+const LOSE: Verb = Verb::state("has lost", "have lost", "lost");
 
 /// The checks that tell why a server that answers keeps nothing any more: its disk or memory is full, or its
 /// JetStream stopped.
@@ -72,7 +78,9 @@ impl Lead {
             return Err(hidden);
         }
         let claim = Claim::new(Verb::HAVE, "no leader", step)
-            .concluded("several epochs show members and no leader");
+            .run(Command::new(REPORT))
+            .afterwards("to find the cause, read the Raft messages in the server logs")
+            .concluded("enough peers were online, and none became leader within 20 s");
         Ok(Bad::new(Severity::Critical, claim, summary).kind("leaderless"))
     }
 }
@@ -87,14 +95,20 @@ fn why_leaderless(is_new: bool, size: u64, gone: &[Silent], unseen: u64) -> (Phr
             0 => Phrase::from("start every server that the configured routes and gateways name"),
             _ => Phrase::from("start ").names(&names),
         };
-        return (step, format!("it never had one: the first leader needs the votes of all {size}"));
+        return (
+            step,
+            format!(
+                "no leader was ever elected: the first election needs the votes of all {size} peers"
+            ),
+        );
     }
     if unseen > 0 {
-        let summary = format!("none leads; {unseen} members count that nobody has ever seen");
+        let summary =
+            format!("there is no leader, and {unseen} of its {size} peers have never been seen");
         return (FIND_UNSEEN.into(), summary);
     }
-    let step = "look at the logs of its servers for why they do not elect a leader";
-    (step.into(), "its members answer and none of them leads".to_owned())
+    let step = "check the routes between the peers, and search their logs for election errors";
+    (step.into(), "its peers are online, but none of them is the leader".to_owned())
 }
 
 /// Judges whether a member is silent while the others go on.
@@ -153,22 +167,53 @@ pub(crate) fn silence<T: Grouped>(group: Group, seen: &Seen<'_, T>, at: &Judging
     let passing = names.iter().all(|name| seen.is_excused(name, at));
     let severity = if passing { Severity::Info } else { Severity::Warning };
     let spare = group.heard.saturating_sub(group.needed);
-    let [member, on] = T::MEMBER;
-    let what = match names.len() {
-        1 => format!("a silent {member}"),
-        _ => format!("silent {member}s"),
+    let margin = match spare {
+        0 => "one more failure loses quorum".to_owned(),
+        _ => format!("{} more failures lose quorum", spare + 1),
     };
-    let step = bring_back(&names, seen.attendance());
-    let claim = Claim::new(Verb::HAVE, what, step).detail(Phrase::from(on).names(&names));
-    let summary = format!(
-        "the leader does not hear {}; it stands {spare} more such losses",
-        names.join(", ")
-    );
+    let summary = format!("{} of {} {}s are online; {margin}", group.heard, group.size, T::MEMBER);
+    let claim = offline(&group.silent, seen);
     Bad::new(severity, explained(claim, seen, &names), summary)
         .columns(Vec::new())
         .detail("silent", details(&group.silent, at))
         .detail("spare", spare)
         .facts(group.facts)
+}
+
+/// That members are offline, or unresponsive if their servers answer.
+fn offline<T: Grouped>(silent: &[Silent], seen: &Seen<'_, T>) -> Claim {
+    let names: Vec<SmolStr> = silent.iter().map(|one| one.name.clone()).collect();
+    let are_up = names.iter().all(|name| seen.attendance().answered(name));
+    let (state, member) = (if are_up { "unresponsive" } else { "offline" }, T::MEMBER);
+    let what = match names.len() {
+        1 => format!("an {state} {member} on "),
+        _ => format!("{state} {member}s on "),
+    };
+    let step = bring_back(&names, seen.attendance());
+    let mut claim = Claim::new(Verb::HAVE, Phrase::from(what).names(&names), step)
+        .afterwards(find_cause(&names));
+    if let Some(ms) = silent.iter().map(|one| one.for_ms).min().filter(|ms| *ms > 0) {
+        claim = claim.detail(format!("last seen {} ago", duration_ms(ms)));
+    }
+    match (&**seen.subject(), names.as_slice()) {
+        (Subject::MetaGroup { .. }, [name]) if !are_up => {
+            let remove = Phrase::from("only if ").name(name).text(
+                " is gone for good, remove it from the meta group. This needs a meta leader, and the messages of its R1 streams are lost",
+            );
+            let command = Command::new("nats server cluster peer-remove").arg(name);
+            claim.then(remove).run(command.changing())
+        }
+        _ => claim,
+    }
+}
+
+/// Where the cause is recorded once silent members are back.
+fn find_cause(names: &[SmolStr]) -> Phrase {
+    match names.len() {
+        0 => "to find the cause, read the server logs".into(),
+        1 => Phrase::from("to find the cause, read the log of ").names(names),
+        _ => Phrase::from("to find the cause, read the logs of ").names(names),
+    }
 }
 
 /// Names what explains that members are silent or behind. A lost server does. Where nothing shows that it
@@ -217,7 +262,7 @@ pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judgi
                 return Err(Reason::FieldUnseen.into());
             }
             let counts = (group.heard, group.size, group.needed);
-            let bad = lost(&group.silent, counts, seen.attendance(), at);
+            let bad = lost::<T>(&group.silent, counts, seen.attendance(), at);
             return bad.facts(group.facts).into();
         }
         Err(_) if most_are_current(seen) => return Ok(Outcome::Ok),
@@ -235,7 +280,7 @@ pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judgi
     // Those that nobody has ever seen may be out of sight of this recording.
     if size.saturating_sub(gone.len() as u64) < needed {
         let counts = (known - gone.len() as u64, size, needed);
-        return lost(&gone, counts, seen.attendance(), at).into();
+        return lost::<T>(&gone, counts, seen.attendance(), at).into();
     }
     let (unseen, is_new) = (size - known, T::is_new(seen));
     let is_electing = hidden.reason == Reason::Electing;
@@ -250,13 +295,14 @@ pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judgi
 /// The finding that there is no leader, and that too few members answered a request to all servers to elect one.
 fn too_few_answer(answered: u64, size: u64, needed: u64) -> Bad {
     let step = "start the servers that are missing from the report, or restore their routes";
-    let claim = Claim::new(Verb::HAVE, "lost quorum", step)
-        .detail(format!("{answered} of {size} answer"))
+    let claim = Claim::new(LOSE, "quorum", step)
+        .run(Command::new(REPORT))
+        .detail(format!("{answered} of {size} peers online"))
         .concluded("there is no leader, and the other servers did not answer the `nats` tool");
     Bad::new(
         Severity::Critical,
         claim,
-        format!("{answered} of {size} members answer, {needed} have to"),
+        format!("{answered} of {size} peers are online, and a quorum needs {needed}"),
     )
     .columns(Vec::new())
     .kind("lost")
@@ -277,7 +323,7 @@ pub(crate) fn lost_quorum<T: Grouped>(
     let (size, members) = (lead.members.len() as u64, &lead.members);
     let (alive, needed) = (size.saturating_sub(gone.len() as u64), size / 2 + 1);
     if alive < needed && size > 0 {
-        return lost(&gone, (alive, size, needed), attendance, at).into();
+        return lost::<T>(&gone, (alive, size, needed), attendance, at).into();
     }
     let by: Vec<Subject> = members
         .iter()
@@ -311,15 +357,14 @@ fn bring_back(names: &[SmolStr], attendance: &Attendance) -> Phrase {
     if names.is_empty() {
         FIND_UNSEEN.into()
     } else if names.iter().all(|name| attendance.answered(name)) {
-        Phrase::from("look at the disk and the log of ").names(names)
+        Phrase::from("check the JetStream storage and the log of ").names(names)
     } else {
-        Phrase::from("bring ").names(names).text(" back")
+        Phrase::from("bring ").names(names).text(" back online")
     }
 }
 
-/// The finding that too few members are heard. Lost servers do not explain it, because it is the outage itself.
-/// Full ones do: they answer, and nobody would look for them.
-fn lost(
+/// The finding that too few members are heard.
+fn lost<T: Grouped>(
     silent: &[Silent],
     (heard, size, needed): (u64, u64, u64),
     attendance: &Attendance,
@@ -327,19 +372,29 @@ fn lost(
 ) -> Bad {
     let names: Vec<SmolStr> = silent.iter().map(|silent| silent.name.clone()).collect();
     let never_seen = size.saturating_sub(heard).saturating_sub(names.len() as u64);
-    let claim = Claim::new(Verb::HAVE, "lost quorum", bring_back(&names, attendance))
-        .detail(format!("{heard} of {size} answer"))
-        .concluded("the others do not hear the missing members");
+    let (step, member) = (bring_back(&names, attendance), T::MEMBER);
+    let online = format!("{heard} of {size} {member}s");
+    let claim = match names.as_slice() {
+        [only] if size == 1 => Claim::new(Verb::BE, "offline", step)
+            .detail(Phrase::from(format!("its only {member} is on ")).name(only)),
+        _ => Claim::new(LOSE, "quorum", step).detail(format!("{online} online")),
+    };
+    let down = names.iter().filter(|name| !attendance.answered(name));
+    let claim = claim
+        .run(Command::new(REPORT))
+        .afterwards(find_cause(&names))
+        .concluded(format!("the missing {member}s did not respond to their peers"))
+        .explained_by_any("HINT_001", down.map(|name| attendance.seat(name)));
     let claim = stopped_explains(claim, &names, attendance);
     let missing = match names.len() {
         0 => String::new(),
-        _ => format!("; missing: {}", names.join(", ")),
+        _ => format!("; offline: {}", names.join(", ")),
     };
     let unseen = match never_seen {
         0 => String::new(),
-        _ => format!("; {never_seen} count that nobody has ever seen"),
+        _ => format!("; never seen: {never_seen}"),
     };
-    let summary = format!("{heard} of {size} members answer, {needed} have to{missing}{unseen}");
+    let summary = format!("{online} are online, and a quorum needs {needed}{missing}{unseen}");
     Bad::new(Severity::Critical, claim, summary)
         .columns(Vec::new())
         .kind("lost")

@@ -119,6 +119,15 @@ pub(crate) struct AnalyzeArgs {
     threads: Option<u16>,
 }
 
+impl AnalyzeArgs {
+    /// Whether the report is written in one of these formats.
+    fn writes(&self, formats: &[Format]) -> bool {
+        let files = self.report.iter().map(|(format, _)| *format);
+        let mut all = files.chain([self.format]).chain(self.open.then_some(Format::Html));
+        all.any(|format| formats.contains(&format))
+    }
+}
+
 /// Formats of the report. To add one, add a variant here, an arm in [`render`], and a file in
 /// `render` of the analyzer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -196,7 +205,7 @@ pub(crate) fn run(
     inputs.add(results::recorded_in(&intake));
     results::protect(&inputs, args.report.iter().map(|(_, path)| path.as_path()))?;
     select_range(args, &intake, &mut options)?;
-    let mut report = judge(&intake, &options)?;
+    let mut report = judge(&intake, &options, args.writes(&[Format::Html, Format::Json]))?;
     if let Some(name) = &args.system {
         view::only_system(&mut report, name)?;
     }
@@ -276,10 +285,11 @@ fn select_range(
     Ok(())
 }
 
-fn judge(intake: &Intake, options: &Options) -> Result<Report, CliError> {
+fn judge(intake: &Intake, options: &Options, with_figures: bool) -> Result<Report, CliError> {
     let progress = Progress::count("judging");
     let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
-    Ok(engine::analyze(intake, options, &show)?)
+    let analyze = if with_figures { engine::analyze_with_figures } else { engine::analyze };
+    Ok(analyze(intake, options, &show)?)
 }
 
 /// What changed along the recording, if a page shows it.
@@ -288,10 +298,7 @@ fn changes(
     intake: &Intake,
     options: &Options,
 ) -> Result<Vec<Changed>, CliError> {
-    let is_page = |format: &Format| matches!(format, Format::Html);
-    if !args.open
-        && !args.report.iter().map(|(format, _)| format).chain([&args.format]).any(is_page)
-    {
+    if !args.writes(&[Format::Html]) {
         return Ok(Vec::new());
     }
     let progress = Progress::count("comparing");

@@ -130,13 +130,13 @@ impl Canvas {
 /// Columns of a label and the space behind it.
 pub(super) const LABEL: usize = 10;
 
-/// Breaks text at spaces into lines of at most `columns`; a longer word loses its middle.
+/// Breaks text at spaces into lines of at most `columns`. A longer word goes on in the next line, because two names
+/// that were shortened could look alike.
 pub(super) fn wrap(text: &str, columns: usize) -> Vec<String> {
     let mut lines = Vec::new();
     let mut line = String::new();
     let mut used = 0;
-    for word in text.split(' ').filter(|word| !word.is_empty()) {
-        let word = plain::cut(word, columns);
+    for word in text.split(' ').flat_map(|word| pieces(word, columns)) {
         let width = plain::width(&word);
         if used > 0 && used + 1 + width > columns {
             lines.push(std::mem::take(&mut line));
@@ -153,6 +153,21 @@ pub(super) fn wrap(text: &str, columns: usize) -> Vec<String> {
         lines.push(line);
     }
     lines
+}
+
+/// A word as it is shown, in pieces of at most `columns`.
+fn pieces(word: &str, columns: usize) -> Vec<String> {
+    if !word.is_empty() && plain::width(word) <= columns {
+        return vec![plain::shown(word)];
+    }
+    let mut pieces: Vec<String> = Vec::new();
+    for c in word.chars().map(|c| plain::shown(c.encode_utf8(&mut [0; 4]))) {
+        match pieces.last_mut() {
+            Some(last) if plain::width(last) + plain::width(&c) <= columns => last.push_str(&c),
+            _ => pieces.push(c),
+        }
+    }
+    pieces
 }
 
 #[cfg(test)]

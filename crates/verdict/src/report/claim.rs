@@ -6,11 +6,16 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::command::Command;
+use super::phrase::{Phrase, Verb};
 use super::sentence::Sentence;
 use super::subject::Subject;
 
 /// Most causes that are kept from earlier epochs. A finding can last for months.
 const EARLIER_CAUSES: usize = 64;
+
+/// Most contributors to a number.
+const CONTRIBUTORS: usize = 3;
 
 /// How sure a finding is.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -22,97 +27,40 @@ pub struct Certainty {
     pub because: String,
 }
 
-/// A verb for one subject and for several, now and in the past.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Verb {
-    now: [&'static str; 2],
-    past: [&'static str; 2],
-}
-
-impl Verb {
-    /// `is`.
-    pub const BE: Self = Self { now: ["is", "are"], past: ["was", "were"] };
-    /// `has`.
-    pub const HAVE: Self = Self { now: ["has", "have"], past: ["had", "had"] };
-    /// `runs`.
-    pub const RUN: Self = Self { now: ["runs", "run"], past: ["ran", "ran"] };
-    /// `does not`.
-    pub const DO_NOT: Self = Self { now: ["does not", "do not"], past: ["did not", "did not"] };
-
-    const fn form(self, several: bool, over: bool) -> &'static str {
-        let forms = if over { self.past } else { self.now };
-        forms[several as usize]
-    }
-}
-
-/// Words with a place for the name of the subject, which the engine fills in.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Phrase {
-    before: Sentence,
-    /// What follows the name of the subject.
-    after: Option<Sentence>,
-}
-
-impl Phrase {
-    /// Adds words.
-    #[must_use]
-    pub fn text(self, words: &str) -> Self {
-        self.extend(|sentence| sentence.text(words))
-    }
-
-    /// Adds a name from the recording.
-    #[must_use]
-    pub fn name(self, name: &str) -> Self {
-        self.extend(|sentence| sentence.name(name))
-    }
-
-    /// Adds names from the recording as a list of at most four.
-    #[must_use]
-    pub fn names<T: AsRef<str>>(self, names: &[T]) -> Self {
-        self.extend(|sentence| sentence.names(names, 3))
-    }
-
-    /// Adds the name of the subject. A phrase names it once.
-    #[must_use]
-    pub fn subject(self) -> Self {
-        Self { after: Some(Sentence::default()), ..self }
-    }
-
-    fn extend(mut self, add: impl FnOnce(Sentence) -> Sentence) -> Self {
-        let end = self.after.as_mut().unwrap_or(&mut self.before);
-        *end = add(std::mem::take(end));
-        self
-    }
-
-    fn about(&self, subjects: &Sentence) -> Sentence {
-        match &self.after {
-            Some(after) => self.before.clone().then(subjects).then(after),
-            None => self.before.clone(),
-        }
-    }
-}
-
-impl From<&str> for Phrase {
-    fn from(words: &str) -> Self {
-        Self { before: words.into(), after: None }
-    }
-}
-
-impl From<String> for Phrase {
-    fn from(words: String) -> Self {
-        words.as_str().into()
-    }
-}
-
 /// What a finding says of its subject, how sure it is, and what to do.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Claim {
     verb: Verb,
     what: Phrase,
+    /// Stands for `what` in a sentence about several subjects.
+    together: Option<Phrase>,
     detail: Phrase,
     sure: Certainty,
-    steps: Vec<Phrase>,
+    steps: Vec<Advice>,
+    afterwards: Option<Phrase>,
     causes: Vec<(&'static str, Subject)>,
+    same_as: Vec<&'static str>,
+    contributors: Option<(&'static str, Vec<(Sentence, u64)>)>,
+}
+
+/// A step of a claim.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Advice {
+    says: Phrase,
+    pub command: Option<Command>,
+    /// Whether the time range of the finding completes the sentence.
+    pub has_time: bool,
+}
+
+impl Advice {
+    fn new(says: impl Into<Phrase>) -> Self {
+        Self { says: says.into(), command: None, has_time: false }
+    }
+
+    pub fn about(&self, subjects: &Sentence) -> Sentence {
+        self.says.about(subjects)
+    }
 }
 
 impl Claim {
@@ -122,14 +70,18 @@ impl Claim {
         Self {
             verb,
             what: what.into(),
+            together: None,
             detail: Phrase::default(),
             sure: Certainty { level: "proven", because: String::new() },
-            steps: vec![first_step.into()],
+            steps: vec![Advice::new(first_step)],
+            afterwards: None,
             causes: Vec::new(),
+            same_as: Vec::new(),
+            contributors: None,
         }
     }
 
-    /// Adds a detail that stands after a colon where there is room.
+    /// Adds a detail that stands after a colon, such as the measured number and its limit.
     #[must_use]
     pub fn detail(self, detail: impl Into<Phrase>) -> Self {
         Self { detail: detail.into(), ..self }
@@ -138,8 +90,62 @@ impl Claim {
     /// Adds a further step.
     #[must_use]
     pub fn then(mut self, step: impl Into<Phrase>) -> Self {
-        self.steps.push(step.into());
+        self.steps.push(Advice::new(step));
         self
+    }
+
+    /// Gives the last step its command. The command of the first step only reads.
+    #[must_use]
+    pub fn run(mut self, command: Command) -> Self {
+        if let Some(step) = self.steps.last_mut() {
+            step.command = Some(command);
+        }
+        self
+    }
+
+    /// Ends the last step with the time in which the finding began: `read the log of a3` becomes
+    /// `read the log of a3 from 12:20:55 to 12:20:58`.
+    #[must_use]
+    pub fn at_that_time(mut self) -> Self {
+        if let Some(step) = self.steps.last_mut() {
+            step.has_time = true;
+        }
+        self
+    }
+
+    /// Where to find the cause once the finding is over, when its steps no longer apply. The time in which it began
+    /// completes the sentence. An event keeps its steps.
+    #[must_use]
+    pub fn afterwards(self, step: impl Into<Phrase>) -> Self {
+        Self { afterwards: Some(step.into()), ..self }
+    }
+
+    /// The words for several subjects, where those for one hold a number or a name: `3 slow consumers` for one
+    /// server, and `slow consumers` for several. Findings with the same such words share a row.
+    #[must_use]
+    pub fn together(self, what: impl Into<Phrase>) -> Self {
+        Self { together: Some(what.into()), ..self }
+    }
+
+    /// Names a check that judges the same number of the same subject more severely. Its finding stands for both.
+    #[must_use]
+    pub fn same_as(mut self, code: &'static str) -> Self {
+        self.same_as.push(code);
+        self
+    }
+
+    /// Names what makes up the measured number, in its unit, under a title such as `Clients with the most
+    /// pending bytes`. The three largest above zero are kept.
+    #[must_use]
+    pub fn contributors(
+        self,
+        title: &'static str,
+        all: impl IntoIterator<Item = (Sentence, u64)>,
+    ) -> Self {
+        let mut largest: Vec<_> = all.into_iter().filter(|(_, value)| *value > 0).collect();
+        largest.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
+        largest.truncate(CONTRIBUTORS);
+        Self { contributors: Some((title, largest)), ..self }
     }
 
     /// Replies state it: in these words instead of their number.
@@ -170,8 +176,8 @@ impl Claim {
         }
     }
 
-    /// Names the check and the subject whose finding explains this one. If it names several, the
-    /// first one that has a finding counts.
+    /// Names the check and the subject whose finding explains this one. Of several checks, the first one
+    /// that has a finding counts, and all subjects that it has a finding about share the blame.
     #[must_use]
     pub fn explained_by(mut self, code: &'static str, subject: Subject) -> Self {
         self.causes.push((code, subject));
@@ -197,7 +203,8 @@ impl Claim {
     #[doc(hidden)]
     pub fn short(&self, subjects: &Sentence, several: bool, over: bool) -> Sentence {
         let verb = self.verb.form(several, over);
-        let what = self.what.about(subjects).of(several);
+        let what = self.together.as_ref().filter(|_| several).unwrap_or(&self.what);
+        let what = what.about(subjects).of(several);
         let space = if what.is_empty() { "" } else { " " };
         subjects.clone().text(" ").text(verb).text(space).then(&what)
     }
@@ -231,6 +238,36 @@ impl Claim {
         self.steps.iter().map(|step| step.about(subjects)).collect()
     }
 
+    /// The steps with their commands.
+    #[doc(hidden)]
+    pub fn advice(&self) -> &[Advice] {
+        &self.steps
+    }
+
+    /// Where to find the cause once it is over, if the check says.
+    #[doc(hidden)]
+    pub fn afterwards_about(&self, subjects: &Sentence) -> Option<Sentence> {
+        self.afterwards.as_ref().map(|step| step.about(subjects))
+    }
+
+    /// Whether it tells of one moment and not of a condition.
+    #[doc(hidden)]
+    pub const fn is_event(&self) -> bool {
+        self.verb.is_event()
+    }
+
+    /// The checks whose finding about the same subject stands for this one.
+    #[doc(hidden)]
+    pub fn told_by(&self) -> &[&'static str] {
+        &self.same_as
+    }
+
+    /// What makes up the measured number, with its title.
+    #[doc(hidden)]
+    pub fn largest(&self) -> Option<(&'static str, &[(Sentence, u64)])> {
+        self.contributors.as_ref().map(|(title, largest)| (*title, largest.as_slice()))
+    }
+
     /// How sure it is, if so many replies are cited.
     #[doc(hidden)]
     pub fn certainty(&self, replies: usize) -> Certainty {
@@ -247,10 +284,7 @@ impl Claim {
 
     /// Its verb and words, for a claim that is only possibly true.
     pub(crate) fn perhaps(&self) -> (Verb, Phrase) {
-        let forms = [(Verb::BE, "may be"), (Verb::HAVE, "may have"), (Verb::RUN, "may run")];
-        let form =
-            forms.iter().find(|(verb, _)| *verb == self.verb).map_or("may not", |(_, form)| form);
-        (Verb { now: [form; 2], past: [form; 2] }, self.what.clone())
+        self.verb.perhaps(&self.what)
     }
 
     /// The checks and subjects of which a finding would explain this one.
@@ -275,6 +309,21 @@ mod tests {
         let both = Sentence::default().names(&["orders", "billing"], 3);
         assert_eq!(claim.short(&both, true, true).to_string(), "orders and billing were down");
         assert_eq!(claim.detail_about(&both, true).to_string(), "with a3");
+    }
+
+    #[test]
+    fn an_event_is_in_the_simple_past_and_its_number_belongs_to_one_subject() {
+        let claim = Claim::new(Verb::event("disconnected"), "1 slow consumer", "")
+            .together("slow consumers");
+        let (one, both) = (Sentence::from("a1"), Sentence::from("a1 and a2"));
+        assert_eq!(claim.short(&one, false, false).to_string(), "a1 disconnected 1 slow consumer");
+        assert_eq!(
+            claim.short(&both, true, true).to_string(),
+            "a1 and a2 disconnected slow consumers"
+        );
+        let (verb, what) = claim.perhaps();
+        let perhaps = Claim::new(verb, what, "").short(&one, false, false);
+        assert_eq!(perhaps.to_string(), "a1 may have disconnected 1 slow consumer");
     }
 
     #[test]

@@ -7,6 +7,8 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 
 use super::claim::{Certainty, Claim};
+use super::command::Invocation;
+use super::measure::Measure;
 use super::sentence::Sentence;
 use super::severity::Severity;
 use super::subject::Subject;
@@ -39,8 +41,22 @@ pub struct Finding {
     /// What to do, the first step first.
     #[serde(rename = "do")]
     pub steps: Vec<Sentence>,
+    /// The command of each step of `do`.
+    pub commands: Vec<Invocation>,
+    /// Why it matters, from the page of the check. Backticks enclose code. Only in a report with figures.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why: Option<String>,
+    /// The number that the check judges, over time. Only in a report with figures.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub measure: Option<Measure>,
+    /// Whether it happened at one moment, like a restart, instead of lasting.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub momentary: bool,
     /// Id of the finding that explains this one, such as the loss of its server.
     pub explained_by: Option<String>,
+    /// Ids of further findings that share the blame with it, such as the loss of a second server.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub also_explained_by: Vec<String>,
     /// Id of the finding of another check that says the same.
     pub told_by: Option<String>,
     /// When it began.

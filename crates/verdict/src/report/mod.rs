@@ -9,12 +9,16 @@
 //! descriptions there.
 
 mod claim;
+mod command;
 mod coverage;
 mod digest;
 mod finding;
+mod measure;
 mod overview;
+mod phrase;
 mod sentence;
 mod severity;
+mod story;
 mod subject;
 mod unproven;
 
@@ -25,7 +29,10 @@ use nats_hindsight_model::intake;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-pub use claim::{Certainty, Claim, Phrase, Verb};
+#[doc(hidden)]
+pub use claim::Advice;
+pub use claim::{Certainty, Claim};
+pub use command::{Command, Invocation};
 #[doc(hidden)]
 pub use coverage::is_gap;
 pub use coverage::{BlindSpot, CheckTotals, CoverageGap, CoverageRow, Exception, Unknown, Unseen};
@@ -33,12 +40,15 @@ pub use coverage::{BlindSpot, CheckTotals, CoverageGap, CoverageRow, Exception, 
 pub use digest::digest;
 pub use digest::fingerprint;
 pub use finding::{Change, Closed, Evidence, Finding, Gap, Moment, Opened, VerdictRun};
+pub use measure::{Amount, Contributor, Limit, Measure, Series, Unit};
 pub use overview::EventRow;
 pub use overview::{
     Event, Headline, Line, Mark, Pause, ServerHistory, ServerRun, ServiceHistory, ServiceRun,
 };
+pub use phrase::{Phrase, Verb};
 pub use sentence::{Piece, Sentence};
 pub use severity::Severity;
+pub use story::{Good, Step, Story};
 pub use subject::Subject;
 pub use unproven::Unproven;
 
@@ -198,6 +208,8 @@ pub struct SystemReport {
     pub system: String,
     /// What to know first.
     pub headline: Headline,
+    /// The event of the headline from cause to effect, and what to do about it.
+    pub story: Story,
     /// Findings in the order in which to read them.
     pub events: Vec<Event>,
     /// Epochs in the order of the timeline.

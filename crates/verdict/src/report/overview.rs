@@ -53,6 +53,8 @@ pub struct Event {
     pub rows: Vec<Vec<String>>,
     /// What to show for each row.
     pub lines: Vec<Line>,
+    /// How many of the first rows are causes; the others are effects.
+    pub causes: usize,
 }
 
 /// A row of an event, as outputs lay it out.
@@ -74,7 +76,7 @@ impl Line {
 impl Event {
     pub fn each_row(&self) -> impl Iterator<Item = EventRow<'_>> {
         let rows = self.rows.iter().zip(&self.lines).enumerate();
-        rows.map(|(at, (ids, line))| EventRow { ids, line, is_effect: at > 0 })
+        rows.map(|(at, (ids, line))| EventRow { ids, line, is_effect: at >= self.causes })
     }
 }
 
@@ -89,6 +91,9 @@ pub struct Line {
     pub severity: Severity,
     /// Whether no epoch shows that it is over.
     pub open: bool,
+    /// Whether it happened at one moment, like a restart, instead of lasting.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub momentary: bool,
     /// When it was last seen, if it is open and the last epoch could not judge it; otherwise null.
     pub last_seen: Option<Moment>,
     /// How often it happened to each subject; 1 if that differs.

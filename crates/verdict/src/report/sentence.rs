@@ -43,19 +43,30 @@ impl Sentence {
 
     /// Adds names as a list, and counts those beyond the first few: `a, b and 2 more`.
     #[must_use]
-    pub fn names<T: AsRef<str>>(mut self, names: &[T], most: usize) -> Self {
-        let shown = if names.len() > most + 1 { most } else { names.len() };
-        let more = names.len() - shown;
-        for (at, name) in names.iter().take(shown).enumerate() {
-            let is_last = at + 1 == names.len();
+    pub fn names<T: AsRef<str>>(self, names: &[T], most: usize) -> Self {
+        self.list(names, most, |all, name| all.name(name.as_ref()))
+    }
+
+    /// The same for anything that `add` can put into words.
+    #[must_use]
+    pub fn list<T>(mut self, items: &[T], most: usize, add: impl Fn(Self, &T) -> Self) -> Self {
+        let shown = if items.len() > most + 1 { most } else { items.len() };
+        let more = items.len() - shown;
+        for (at, item) in items.iter().take(shown).enumerate() {
             let before = match at {
                 0 => "",
-                _ if is_last => " and ",
+                _ if at + 1 == items.len() => " and ",
                 _ => ", ",
             };
-            self = self.text(before).name(name.as_ref());
+            self = add(self.text(before), item);
         }
         if more > 0 { self.text(&format!(" and {more} more")) } else { self }
+    }
+
+    /// Adds a consumer as the `nats` tool writes it: `ORDERS > billing`.
+    #[must_use]
+    pub fn consumer(self, stream: &str, consumer: &str) -> Self {
+        self.name(stream).text(" > ").name(consumer)
     }
 
     /// The same words, said of one subject or of several.

@@ -8,6 +8,7 @@ use serde_json::Value;
 use smol_str::SmolStr;
 
 use super::fact::Fact;
+use super::reading::Reading;
 use super::reason::Reason;
 use super::suspicion::Suspicion;
 use crate::report::{Claim, Severity, Subject};
@@ -173,6 +174,8 @@ pub struct Judgement {
     pub updated_details: BTreeMap<Subject, Value>,
     #[doc(hidden)]
     pub suspicions: Vec<(Arc<Subject>, Suspicion)>,
+    #[doc(hidden)]
+    pub readings: Vec<(Arc<Subject>, Reading)>,
     /// Why the subjects without a verdict could not be judged, if they may still exist.
     #[doc(hidden)]
     pub others: Option<Reason>,

@@ -1,12 +1,13 @@
 //! The epoch under judgement, as a check sees it.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use serde_json::Value;
 use smol_str::SmolStr;
 
 use super::{
-    Closing, EpochContext, FindingDraft, Judgement, Plain, Reason, Subjects, Suspicion, Verdict,
+    Closing, EpochContext, FindingDraft, Judgement, Plain, Reading, Reason, Subjects, Suspicion,
+    Verdict,
 };
 use crate::report::Subject;
 use crate::settings::{CheckSettings, Threshold};
@@ -19,17 +20,36 @@ pub struct Judging<'a> {
     /// The epoch and its time.
     pub context: EpochContext,
     judgement: Judgement,
+    /// Only if the report is to have curves. Checks on rows measure through a shared reference.
+    readings: Option<Mutex<Vec<(Arc<Subject>, Reading)>>>,
 }
 
 impl<'a> Judging<'a> {
     #[doc(hidden)]
     pub fn new(settings: CheckSettings<'a>, context: EpochContext) -> Self {
-        Self { settings, context, judgement: Judgement::default() }
+        Self { settings, context, judgement: Judgement::default(), readings: None }
+    }
+
+    /// Keeps what the check measures.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn measuring(self, is_wanted: bool) -> Self {
+        Self { readings: is_wanted.then(Mutex::default), ..self }
     }
 
     #[doc(hidden)]
     pub fn finish(self) -> Judgement {
-        self.judgement
+        let readings = self.readings.map(Mutex::into_inner).and_then(Result::ok);
+        Judgement { readings: readings.unwrap_or_default(), ..self.judgement }
+    }
+
+    /// Notes the number that the verdict on a subject rests on. Call it whatever the verdict is, so that the curve
+    /// of a finding shows how it came about.
+    pub fn measure(&self, subject: &Arc<Subject>, reading: Reading) {
+        if let Some(readings) = &self.readings {
+            let mut readings = readings.lock().unwrap_or_else(PoisonError::into_inner);
+            readings.push((Arc::clone(subject), reading));
+        }
     }
 
     /// Gives verdicts on the subjects of a table, in their order. Those without one may get theirs one by one.

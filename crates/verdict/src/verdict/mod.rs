@@ -3,11 +3,12 @@
 mod fact;
 mod judgement;
 mod judging;
+mod reading;
 mod reason;
 mod suspicion;
 mod why;
 
-pub use crate::report::{Claim, Phrase, Verb};
+pub use crate::report::{Claim, Command, Phrase, Unit, Verb};
 pub use fact::{Citation, Fact, entry};
 pub use judgement::{
     Closing, EpochContext, FindingDraft, Judgement, Verdict, millis_between, with_rows,
@@ -15,6 +16,7 @@ pub use judgement::{
 #[doc(hidden)]
 pub use judgement::{Plain, Subjects, UNKNOWN};
 pub use judging::Judging;
+pub use reading::Reading;
 pub use reason::Reason;
 pub use suspicion::Suspicion;
 #[doc(hidden)]

@@ -19,33 +19,62 @@ pub(super) fn link(findings: &mut [Finding]) {
     }
     let told_by: BTreeMap<&str, &[&str]> =
         Rules::default().checks().iter().map(|check| (check.code, check.told_by())).into_map();
-    let links: Vec<(Option<String>, Option<String>)> = findings
+    let links: Vec<(Vec<usize>, Option<usize>)> = findings
         .iter()
         .map(|finding| {
             let find =
                 |code: &str, subject| at_that_time(findings, &places, finding, (code, subject));
-            let mut causes = finding.claim.causes().iter();
-            let cause = causes.find_map(|(code, subject)| find(code, subject));
-            let told = told_by.get(finding.code).copied().unwrap_or_default().iter();
-            (cause, told.copied().find_map(|code| find(code, &finding.subject)))
+            let own = |code: &&str| find(code, &finding.subject);
+            let mut told = told_by.get(finding.code).copied().unwrap_or_default().iter();
+            // The milder finding may outlast the severe one, and then it has to be seen.
+            let outlasts = |at: &usize| findings[*at].last_seen.epoch >= finding.last_seen.epoch;
+            let mut same = finding.claim.told_by().iter().filter_map(own);
+            (causes(finding, find), told.find_map(own).or_else(|| same.find(outlasts)))
         })
         .collect();
-    for (finding, (cause, told)) in findings.iter_mut().zip(links) {
-        finding.explained_by = cause;
-        finding.told_by = told;
+    let ids: Vec<String> = findings.iter().map(|finding| finding.id.clone()).collect();
+    // A finding that another one stands for is in no event, so links lead to that other one.
+    let shown = |at: usize| {
+        let chain = std::iter::successors(Some(at), |at| links[*at].1);
+        chain.take(links.len()).last().unwrap_or(at)
+    };
+    for (at, (finding, (causes, told))) in findings.iter_mut().zip(&links).enumerate() {
+        let mut all: Vec<usize> = Vec::new();
+        for cause in causes.iter().map(|cause| shown(*cause)).filter(|cause| *cause != at) {
+            if !all.contains(&cause) {
+                all.push(cause);
+            }
+        }
+        let mut all = all.into_iter().map(|cause| ids[cause].clone());
+        finding.explained_by = all.next();
+        finding.also_explained_by = all.collect();
+        finding.told_by = told.map(|told| ids[shown(told)].clone());
     }
 }
 
-/// The id of the last finding of a check and subject that lasted at the same time as another one.
+/// The findings of the first check that the claim names as a cause and that has any.
+fn causes<'a>(
+    finding: &'a Finding,
+    find: impl Fn(&'a str, &'a Subject) -> Option<usize>,
+) -> Vec<usize> {
+    let named = finding.claim.causes().iter();
+    let mut found =
+        named.filter_map(|(code, subject)| Some((*code, find(code, subject)?))).peekable();
+    let first = found.peek().map(|(code, _)| *code);
+    found.filter(|(code, _)| Some(*code) == first).map(|(_, at)| at).collect()
+}
+
+/// The last finding of a check and subject that lasted at the same time as another one.
 fn at_that_time(
     findings: &[Finding],
     places: &Places<'_>,
     finding: &Finding,
     of: (&str, &Subject),
-) -> Option<String> {
-    let candidates = places.get(&of)?.iter().map(|at| &findings[*at]);
-    let overlapping = candidates.filter(|other| other.id != finding.id && overlap(finding, other));
-    overlapping.max_by_key(|other| other.opened.moment.epoch).map(|other| other.id.clone())
+) -> Option<usize> {
+    let candidates = places.get(&of)?.iter().map(|at| (*at, &findings[*at]));
+    let overlapping =
+        candidates.filter(|(_, other)| other.id != finding.id && overlap(finding, other));
+    overlapping.max_by_key(|(_, other)| other.opened.moment.epoch).map(|(at, _)| at)
 }
 
 /// Whether the brackets of two findings overlap.

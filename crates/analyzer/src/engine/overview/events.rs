@@ -5,17 +5,18 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_model::order::{IntoMap as _, Order as _};
 
+use super::names::Names;
 use super::rows::{Alike, Row, Series, series};
 use crate::report::{Event, Finding, Line, Severity};
 
 /// All events, the worst first. Findings that another one reports already are in none.
-pub(super) fn events(findings: &[Finding]) -> Vec<Event> {
+pub(super) fn events(findings: &[Finding], names: &Names) -> Vec<Event> {
     let series = series(findings);
     let (alone, with_effects): (Vec<_>, Vec<_>) =
         by_cause(&series).into_iter().partition(|(_, effects)| effects.is_empty());
     let alone = Row::fold(alone.into_iter().map(|(root, _)| root).collect());
-    let alone = alone.into_iter().map(|root| event(&root, Vec::new()));
-    let with_effects = with_effects.into_iter().map(|(root, effects)| event(&root, effects));
+    let alone = alone.into_iter().map(|root| event(&root, Vec::new(), names));
+    let with_effects = with_effects.into_iter().map(|(root, effects)| event(&root, effects, names));
     let mut events: Vec<Event> = alone.chain(with_effects).collect();
     events.order_by(|a, b| order(a).cmp(&order(b)));
     events
@@ -61,14 +62,15 @@ fn root(of: usize, series: &[Series<'_>], by_id: &BTreeMap<&str, usize>) -> usiz
     at
 }
 
-fn event(root: &Row<'_>, effects: Vec<Row<'_>>) -> Event {
+fn event(root: &Row<'_>, effects: Vec<Row<'_>>, names: &Names) -> Event {
     let mut effects = Row::fold(effects);
     effects.order_by_key(Row::order);
     let rows = || std::iter::once(root).chain(&effects);
     Event {
         root: root.last().id.clone(),
         rows: rows().map(Row::ids).collect(),
-        lines: rows().map(Row::line).collect(),
+        lines: rows().map(|row| row.line(names)).collect(),
+        causes: 1,
     }
 }
 

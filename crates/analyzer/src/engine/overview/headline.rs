@@ -6,8 +6,9 @@ use nats_hindsight_model::order::IntoMap as _;
 
 use super::caveat::{Caveat, SERVER_LOST, joined};
 use super::events::is_advice;
+use super::names::Names;
 use super::not_seen;
-use super::says::{common_detail, names, names_with_kind, width};
+use super::says::common_detail;
 use super::since::since;
 use crate::report::{
     Certainty, Finding, Headline, Line, Piece, Sentence, Severity, Subject, SystemReport,
@@ -70,7 +71,7 @@ fn without_findings(report: &SystemReport, of_input: &Caveat) -> Headline {
             caveat.clone()
         } else {
             let none = Sentence::from("No findings for ")
-                .then(&names(&of_input.judged.iter().collect::<Vec<_>>()));
+                .then(&Names::default().of(&of_input.judged.iter().collect::<Vec<_>>()));
             joined(caveat.clone(), &none.text("."))
         },
         caveat,
@@ -177,7 +178,7 @@ impl<'a> Lead<'a> {
         let mut says = Sentence::default();
         for (at, group) in groups.iter().take(CLAIMS).enumerate() {
             let subjects: Vec<&Subject> = group.iter().map(|finding| &finding.subject).collect();
-            let named = names_with_kind(&subjects);
+            let named = Names::default().with_kind(&subjects);
             let short = group[0].claim.short(&named, group.len() > 1, !group[0].is_current());
             says = says.text(if at == 0 { "" } else { "; " }).then(&short);
             if groups.len() == 1 || (group[0].id == root.id && self.stands_in(root, report)) {
@@ -190,7 +191,7 @@ impl<'a> Lead<'a> {
         } else if !self.findings.iter().any(|lead| lead.id == root.id)
             && !names_subject(&says, root)
         {
-            let named = names_with_kind(&[&root.subject]);
+            let named = Names::default().with_kind(&[&root.subject]);
             says = says.text("; ").then(&root.claim.short(&named, false, !root.is_current()));
             said.push(root);
         }
@@ -290,7 +291,7 @@ fn first_of(label: &str, lines: &[&Line]) -> Sentence {
 
 fn with_detail(says: Sentence, group: &[&Finding], named: &Sentence) -> Sentence {
     match common_detail(group, named) {
-        Some(detail) if width(&says) + width(&detail) + 2 <= COLUMNS => {
+        Some(detail) if says.to_string().len() + detail.to_string().len() + 2 <= COLUMNS => {
             says.text(": ").then(&detail)
         }
         _ => says,

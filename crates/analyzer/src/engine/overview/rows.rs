@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_model::order::Order as _;
 
+use super::names::Names;
 use super::says::{sentence, together};
 use crate::report::{Finding, Line, Mark, Sentence, Severity, Subject, VerdictRun};
 
@@ -44,7 +45,7 @@ impl<'a> Series<'a> {
     fn words(&self) -> String {
         let last = self.last();
         let any = Sentence::from(last.subject.kind());
-        last.claim.short(&any, false, last.closed.is_some()).to_string()
+        last.claim.short(&any, true, last.closed.is_some()).to_string()
     }
 
     pub(super) fn alike(&self) -> Alike<'a> {
@@ -143,7 +144,7 @@ impl<'a> Row<'a> {
         newest_first.map(|finding| finding.id.clone()).collect()
     }
 
-    pub(super) fn line(&self) -> Line {
+    pub(super) fn line(&self, names: &Names) -> Line {
         let findings: Vec<&Finding> = self.series.iter().map(|series| series.last()).collect();
         let last = || self.histories.iter().map(|series| series.last());
         let first = last().min_by_key(|finding| finding.opened.moment.epoch);
@@ -153,10 +154,11 @@ impl<'a> Row<'a> {
         let times = self.series[0].0.len();
         let marks = self.histories.iter().map(|series| series.marks());
         Line {
-            says: together(&findings),
+            says: together(&findings, names),
             code: self.last().code,
             severity: self.histories[0].severity(),
             open: self.last().closed.is_none(),
+            momentary: self.last().momentary,
             last_seen: last_seen
                 .filter(|_| self.last().closed.is_none() && !self.last().is_current())
                 .cloned(),

@@ -1,6 +1,6 @@
 //! When the findings of the headline began, and what is known of their end.
 
-use super::says::names;
+use super::names::Names;
 use crate::report::{Finding, Sentence, Subject};
 use crate::words::{is_unknown, second_beside};
 
@@ -51,7 +51,7 @@ fn listed(brackets: &[(String, Vec<&Subject>)]) -> Sentence {
     for (at, (bracket, subjects)) in brackets.iter().take(TIMES).enumerate() {
         listed = listed.text(if at == 0 { "" } else { "; " });
         if brackets.len() > 1 {
-            listed = listed.then(&names(subjects)).text(": ");
+            listed = listed.then(&Names::default().of(subjects)).text(": ");
         }
         listed = listed.text(bracket);
     }

@@ -8,7 +8,7 @@ use smol_str::SmolStr;
 
 use super::Notice;
 use crate::report::{Severity, rfc3339};
-use crate::verdict::{Claim, Fact, FindingDraft, Phrase, Verb};
+use crate::verdict::{Claim, Command, Fact, FindingDraft, Phrase, Verb};
 
 /// A member that is missing, and what is known of its end.
 pub(super) struct Loss<'a> {
@@ -35,37 +35,57 @@ impl Loss<'_> {
     }
 
     fn claim(&self) -> Claim {
-        let look = Phrase::from("look at the machine of ").subject().text(" and at its log");
-        let start = Phrase::from("start ").subject().text(" again, or take it out of the cluster");
+        let list = || Command::new("nats server list");
         if let Some(by) = &self.replaced_by {
             let check =
                 Phrase::from("check that ").name(by).text(" has taken over from ").subject();
-            return Claim::new(Verb::BE, Phrase::from("replaced by ").name(by), check);
+            return Claim::new(Verb::BE, Phrase::from("replaced by ").name(by), check).run(list());
         }
+        let log = Phrase::from("to find the cause, read the log of ").subject();
+        self.state().run(list()).afterwards(log)
+    }
+
+    fn state(&self) -> Claim {
+        let look = || {
+            let step = Phrase::from("check whether ").subject();
+            Claim::new(Verb::DO_NOT, "answer", step.text(" responds now, and read its log"))
+                .at_that_time()
+        };
+        let start =
+            Phrase::from("start ").subject().text(" again, unless it was retired on purpose");
         match (self.kind, self.notice) {
             ("unresponsive", notice) if notice.is_lame_duck() => {
-                let wait =
-                    Phrase::from("wait until ").subject().text(" has left, then start it again");
-                Claim::new(Verb::BE, "leaving", wait).detail("lame duck mode")
+                let wait = Phrase::from("wait until ")
+                    .subject()
+                    .text(" has shut down, then start it again");
+                Claim::new(Verb::BE, "in lame duck mode", wait)
             }
             ("unresponsive", _) if self.named_by.is_empty() => {
-                Claim::new(Verb::DO_NOT, "answer", look).detail("stopped, hung or cut off").in_part(
-                    "a request to it went unanswered, and no peer shows whether it still runs",
+                look().detail("stopped, hung or cut off").in_part(
+                    "a request went unanswered, and no peer shows whether the server still runs",
                 )
             }
-            ("unresponsive", notice) => {
-                let hangs = matches!(notice, Notice::NotGiven);
-                Claim::new(Verb::DO_NOT, "answer", look)
-                    .detail(if hangs { "it hangs" } else { "hung, cut off or leaving" })
-                    .proven("requests to it timed out, and its peers still list it")
-            }
+            ("unresponsive", Notice::NotGiven) => look()
+                .detail("hung or cut off")
+                .proven("requests timed out while its peers still had routes to it"),
+            ("unresponsive", _) => look()
+                .detail("hung, cut off or shutting down")
+                .concluded("requests timed out while its peers still had routes to it"),
             (_, notice) if notice.is_lame_duck() => {
-                Claim::new(Verb::BE, "gone", start).detail("it left in lame duck mode")
+                Claim::new(Verb::BE, "down", start).detail("shut down after lame duck mode")
             }
-            (_, Notice::Given(_)) => Claim::new(Verb::BE, "shut down", start),
-            _ => Claim::new(Verb::BE, "lost", look)
-                .detail("killed, crashed or cut off")
-                .concluded("it does not answer, and no peer lists it any more"),
+            (_, Notice::Given(_)) => {
+                Claim::new(Verb::BE, "down", start).detail("shut down cleanly")
+            }
+            _ => {
+                let step = Phrase::from("start ")
+                    .subject()
+                    .text(" if it is not running, and read its log");
+                Claim::new(Verb::BE, "down", step)
+                    .at_that_time()
+                    .detail("killed, crashed or cut off")
+                    .concluded("the server did not answer, and no peer had a route to it")
+            }
         }
     }
 
@@ -91,38 +111,37 @@ impl Loss<'_> {
 
     fn summary(&self) -> String {
         let name = &self.member.name;
-        let peers = self.named_by.join(", ");
-        let (list, do_not) =
-            if self.named_by.len() == 1 { ("lists", "does not") } else { ("list", "do not") };
+        let have = if self.named_by.len() == 1 { "has a route" } else { "have routes" };
+        let routes = format!("{} still {have} to it", self.named_by.join(", "));
         if let Some(by) = &self.replaced_by {
             return format!("{name} is gone and {by} took its place");
         }
         match (self.kind, self.notice) {
-            ("unresponsive", Notice::NotCounted) => format!(
-                "{name} is leaving (lame duck): {peers} still {list} it and {do_not} count it as \
-                 active"
-            ),
+            ("unresponsive", Notice::NotCounted) => {
+                format!("{name} is in lame duck mode: it no longer counts as active, and {routes}")
+            }
             ("unresponsive", notice) if notice.is_lame_duck() => {
-                format!("{name} is leaving: it announced lame duck mode")
+                format!("{name} announced lame duck mode and is shutting down")
             }
             ("unresponsive", _) if self.named_by.is_empty() => {
                 format!("{name} does not answer, and no peer shows whether it still runs")
             }
-            ("unresponsive", Notice::NotGiven) => format!(
-                "{name} hangs: it does not answer, {peers} still {list} it, and it did not \
-                 announce that it leaves"
-            ),
+            ("unresponsive", Notice::NotGiven) => {
+                format!("{name} does not answer and announced no shutdown, and {routes}")
+            }
             ("unresponsive", _) => {
                 format!(
-                    "{name} does not answer and {peers} still {list} it: hung, cut off or leaving"
+                    "{name} does not answer, and {routes}: it is hung, cut off or shutting down"
                 )
             }
-            (_, notice) if notice.is_lame_duck() => format!("{name} has left after lame duck mode"),
+            (_, notice) if notice.is_lame_duck() => {
+                format!("{name} shut down after lame duck mode")
+            }
             (_, Notice::Given(_)) => format!("{name} was shut down and has not come back"),
             (_, Notice::NotGiven) => format!(
-                "{name} disappeared without notice: killed, crashed or cut off; no peer lists it"
+                "{name} disappeared without a shutdown event, and no peer has a route to it"
             ),
-            _ => format!("{name} does not answer and no peer lists it any more"),
+            _ => format!("{name} does not answer, and no peer has a route to it any more"),
         }
     }
 }

@@ -1,0 +1,91 @@
+//! Keeps the numbers that checks measure, so that a finding can show its curve from before it began.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+
+use super::numbers::Number;
+use super::thinned::{CURVE, Thinned};
+use crate::report::{Amount, Contributor, Finding, Limit, Measure, Pause};
+use crate::verdict::{EpochContext, Reading, millis_between};
+
+/// Columns that all subjects without a finding share. Any of them may get one, and most never do.
+const COLUMNS: usize = 400_000;
+/// Fewest columns of a subject.
+const LEAST: usize = 8;
+/// Epochs after which a subject without a finding is forgotten if it is not measured any more.
+const REMEMBERED: usize = 128;
+
+/// What was measured, by check, subject and name of the number.
+#[derive(Default)]
+pub(super) struct Measures(BTreeMap<(usize, Number, &'static str), Measured>);
+
+struct Measured {
+    values: Thinned,
+    last: (Reading, Timestamp),
+    per_second: Option<f64>,
+    /// The last epoch in which it was measured for a finding.
+    found: Option<usize>,
+}
+
+impl Measures {
+    /// `is_found` says whether the verdict that rests on it is a finding.
+    pub(super) fn add(
+        &mut self,
+        (check, subject): (usize, Number),
+        reading: Reading,
+        context: &EpochContext,
+        is_found: bool,
+    ) {
+        let quiet = (COLUMNS / self.0.len().max(1)).clamp(LEAST, CURVE);
+        let last = (reading, context.time);
+        let new = || Measured { values: Thinned::default(), last, per_second: None, found: None };
+        let one = self.0.entry((check, subject, reading.name)).or_insert_with(new);
+        let (before, at) = std::mem::replace(&mut one.last, last);
+        let millis = millis_between(at, context.time);
+        one.per_second = (millis > 0).then(|| (reading.value - before.value) * 1e3 / millis as f64);
+        if is_found {
+            one.found = Some(context.epoch);
+        }
+        let most = if one.found.is_some() { CURVE } else { quiet };
+        one.values.push(context.epoch, reading.value, most);
+    }
+
+    pub(super) fn end_epoch(&mut self, epoch: usize) {
+        if epoch.is_multiple_of(REMEMBERED) {
+            let is_recent = |(last, _): (usize, f64)| last + REMEMBERED > epoch;
+            self.0.retain(|_, one| one.found.is_some() || one.values.last().is_some_and(is_recent));
+        }
+    }
+
+    /// The number that was last measured for a finding of this check and subject.
+    pub(super) fn of(
+        &self,
+        (check, subject): (usize, Number),
+        finding: &Finding,
+        (epochs, pauses): (usize, &[Pause]),
+    ) -> Option<Measure> {
+        let own = self.0.range((check, subject, "")..(check, subject + 1, "")).map(|(_, one)| one);
+        let one = own.filter(|one| one.found.is_some()).max_by_key(|one| one.found)?;
+        let (reading, _) = one.last;
+        let (title, largest) = finding.claim.largest().filter(|(_, all)| !all.is_empty()).unzip();
+        let contributors = largest.unwrap_or_default().iter().map(|(says, value)| Contributor {
+            says: says.clone(),
+            subject: None,
+            value: Amount(*value as f64),
+        });
+        Some(Measure {
+            name: reading.name.to_owned(),
+            unit: reading.unit,
+            last: Amount(reading.value),
+            per_second: one.per_second.map(|rate| Amount((rate * 1e3).round() / 1e3)),
+            limit: reading.limit.map(|(setting, value)| Limit {
+                setting: setting.to_owned(),
+                value: Amount(value),
+            }),
+            series: one.values.series(epochs, pauses),
+            contributors_title: title.unwrap_or_default().to_owned(),
+            contributors: contributors.collect(),
+        })
+    }
+}

@@ -1,0 +1,51 @@
+//! The story of a system: one event from cause to effect, and what to do about it.
+
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::command::Invocation;
+use super::sentence::Sentence;
+
+/// What happened, in whole sentences without ids, codes or epochs. A part that does not apply is empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct Story {
+    /// What the event of the headline began with, and when.
+    pub cause: Sentence,
+    /// What followed from it.
+    pub effect: Sentence,
+    /// What happened independently of it.
+    pub also: Sentence,
+    /// The state of the event at the end of the recording.
+    pub at_end: Sentence,
+    /// Why the cause is not certain; empty if servers report it.
+    pub doubt: Sentence,
+    /// What checks confirmed, if there is no warning and nothing critical.
+    pub good: Vec<Good>,
+    /// Facts that are no finding but worth knowing.
+    pub notes: Vec<Sentence>,
+    /// The replies that the event rests on, such as `varz and jsz of a3`.
+    pub sources: Sentence,
+    /// What to do, in order: at most three steps, whose commands only read.
+    pub steps: Vec<Step>,
+}
+
+/// A part of the system whose checks passed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct Good {
+    /// The part, such as `Replicas`.
+    pub topic: String,
+    /// What holds for it.
+    pub says: Sentence,
+}
+
+/// A step of the story.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct Step {
+    /// What to do.
+    pub says: Sentence,
+    /// Its command.
+    #[serde(flatten)]
+    pub run: Invocation,
+    /// Id of the finding that it is about; null if it is about the input.
+    pub finding: Option<String>,
+}

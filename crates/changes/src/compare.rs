@@ -1,13 +1,14 @@
 //! What differs between two lists of things.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
-use nats_hindsight_analyzer::report::Sentence;
 use nats_hindsight_export::table::{Role, Value};
 use schemars::JsonSchema;
 use serde::Serialize;
+use smol_str::SmolStr;
 
-use crate::things::{Facts, INSTANCES, LEADER, LOADED, PROCESS, Thing, Things};
+use crate::things::{Facts, INSTANCES, LEADER, LOADED, PROCESS, Thing, Things, hosts, servers};
 
 /// Something that changed.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
@@ -17,6 +18,9 @@ pub struct Change {
     /// What changed of it.
     #[serde(flatten)]
     pub what: What,
+    /// If it is `not_seen` because all servers that hosted it are gone: their names.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub offline_with: Vec<SmolStr>,
 }
 
 /// What changed of a thing.
@@ -27,7 +31,7 @@ pub enum What {
     Appeared,
     /// It is gone, and everybody who could tell of it answered.
     Disappeared,
-    /// It is not told of any more, and somebody who could tell of it did not answer.
+    /// It is no longer reported, and a server that could report it did not answer or is gone.
     NotSeen,
     /// One of its values is another one.
     Changed {
@@ -40,26 +44,6 @@ pub enum What {
     },
 }
 
-impl Change {
-    /// The change as a sentence.
-    pub fn says(&self) -> Sentence {
-        let thing = Sentence::from(self.thing.kind).text(" ").name(self.thing.name());
-        match &self.what {
-            What::Appeared => thing.text(" appeared"),
-            What::Disappeared => thing.text(" disappeared"),
-            What::NotSeen => thing.text(" is not seen any more; not everybody answered"),
-            What::Changed { field, from, to } => match field.as_str() {
-                PROCESS => thing.text(" restarted"),
-                LOADED => thing.text(" read its configuration again"),
-                LEADER if to.is_empty() => thing.text(" lost its leader ").name(from),
-                LEADER => thing.text(" is led by ").name(to).text(", before by ").name(from),
-                INSTANCES => thing.text(" runs ").name(to).text(", before ").name(from),
-                _ => thing.text(&format!(": {field} is ")).name(to).text(", was ").name(from),
-            },
-        }
-    }
-}
-
 /// What changed from one list to the next. Each comes with whether everybody answered who could tell of more:
 /// otherwise who is missing from the later list may still be there, and who is new may have been there.
 pub(crate) fn compare(
@@ -68,16 +52,25 @@ pub(crate) fn compare(
 ) -> Vec<Change> {
     let mut changes = Vec::new();
     for (thing, facts) in after {
-        let change = |what| Change { thing: thing.clone(), what };
+        let change = |what| Change { thing: thing.clone(), what, offline_with: Vec::new() };
         match before.get(thing) {
             None if all_told_before => changes.push(change(What::Appeared)),
             None => {}
             Some(known) => changes.extend(changed(known, facts).into_iter().map(change)),
         }
     }
-    let gone = before.keys().filter(|thing| !after.contains_key(*thing));
-    let what = if all_told { What::Disappeared } else { What::NotSeen };
-    changes.extend(gone.map(|thing| Change { thing: thing.clone(), what: what.clone() }));
+    let running = LazyCell::new(|| servers(after));
+    for (thing, facts) in before.iter().filter(|(thing, _)| !after.contains_key(*thing)) {
+        // Nobody deleted a stream whose servers are all down.
+        let is_offline = all_told
+            && thing.kind != "meta group"
+            && hosts(facts).all(|host| !running.contains(host));
+        let offline_with: Vec<SmolStr> =
+            hosts(facts).filter(|_| is_offline).map(SmolStr::from).collect();
+        let is_gone = all_told && offline_with.is_empty();
+        let what = if is_gone { What::Disappeared } else { What::NotSeen };
+        changes.push(Change { thing: thing.clone(), what, offline_with });
+    }
     changes.sort_by(|a, b| a.thing.cmp(&b.thing));
     changes
 }

@@ -8,6 +8,7 @@ use nats_hindsight_analyzer::report::Finding;
 use nats_hindsight_export::table::{Role, Value};
 use nats_hindsight_export::{EpochRead, ExportError, Options, read};
 use nats_hindsight_model::intake::Intake;
+use nats_hindsight_model::systems::System;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -94,36 +95,71 @@ pub fn moments<'a>(
     progress: &Progress<'_>,
 ) -> Result<Vec<Moment<'a>>, ExportError> {
     let (_, systems) = engine::systems(intake, judging.threads)?;
-    let mut moments = Vec::new();
-    for system in systems {
-        let epochs = system.epochs.iter().map(|(at, _)| &intake.epochs[*at]);
-        let epochs: Vec<_> =
-            epochs.filter(|epoch| range.until.is_none_or(|until| epoch.start() <= until)).collect();
-        let Some(last) = epochs.last().map(|epoch| epoch.start()) else { continue };
-        let is_in = |start: Timestamp| range.from.is_some_and(|from| start >= from);
-        if range.from.is_some() && !is_in(last) {
-            continue;
-        }
-        let mut follower = Follower::new(&system.label, judging)?;
-        let mut findings = BTreeMap::new();
-        for (at, epoch) in epochs.iter().enumerate() {
-            follower.add(epoch);
-            if is_in(epoch.start()) {
-                follower.open().into_iter().for_each(|one| keep_worst(&mut findings, one));
-            }
-            if progress(at + 1, epochs.len()).is_break() {
-                return Err(engine::EngineError::Stopped.into());
-            }
-        }
-        let things = |at: Timestamp| things_at(intake, &system.label, at, progress);
-        let first = epochs.iter().map(|epoch| epoch.start()).find(|start| is_in(*start));
-        let begin = first.map(things).transpose()?.flatten();
-        let Some((epoch, things)) = things(last)? else { continue };
-        let findings =
-            if range.from.is_some() { findings.into_values().collect() } else { follower.open() };
-        moments.push(Moment { system: system.label, epoch, things, follower, begin, findings });
+    let moments = systems.iter().map(|system| moment(intake, system, judging, range, progress));
+    moments.filter_map(Result::transpose).collect()
+}
+
+/// Each system of a recording in its first and in its last epoch within a range.
+///
+/// # Errors
+/// If the threads cannot be started, or `progress` asks for no more.
+pub fn first_and_last<'a>(
+    intake: &Intake,
+    judging: &'a engine::Options,
+    range: Range,
+    progress: &Progress<'_>,
+) -> Result<Vec<[Moment<'a>; 2]>, ExportError> {
+    let (_, systems) = engine::systems(intake, judging.threads)?;
+    let mut pairs = Vec::new();
+    for system in &systems {
+        let starts = system.epochs.iter().map(|(at, _)| intake.epochs[*at].start());
+        let starts = starts.filter(|start| {
+            range.from.is_none_or(|from| from <= *start)
+                && range.until.is_none_or(|until| *start <= until)
+        });
+        let Some((first, last)) = starts.clone().min().zip(starts.max()) else { continue };
+        let at = |time| {
+            moment(intake, system, judging, Range { from: None, until: Some(time) }, progress)
+        };
+        pairs.extend(at(first)?.zip(at(last)?).map(<[_; 2]>::from));
     }
-    Ok(moments)
+    Ok(pairs)
+}
+
+/// One system at a moment or over a range; `None` if it has no epoch there.
+fn moment<'a>(
+    intake: &Intake,
+    system: &System,
+    judging: &'a engine::Options,
+    range: Range,
+    progress: &Progress<'_>,
+) -> Result<Option<Moment<'a>>, ExportError> {
+    let epochs = system.epochs.iter().map(|(at, _)| &intake.epochs[*at]);
+    let epochs: Vec<_> =
+        epochs.filter(|epoch| range.until.is_none_or(|until| epoch.start() <= until)).collect();
+    let Some(last) = epochs.last().map(|epoch| epoch.start()) else { return Ok(None) };
+    let is_in = |start: Timestamp| range.from.is_some_and(|from| start >= from);
+    if range.from.is_some() && !is_in(last) {
+        return Ok(None);
+    }
+    let mut follower = Follower::new(&system.label, judging)?;
+    let mut findings = BTreeMap::new();
+    for (at, epoch) in epochs.iter().enumerate() {
+        follower.add(epoch);
+        if is_in(epoch.start()) {
+            follower.open().into_iter().for_each(|one| keep_worst(&mut findings, one));
+        }
+        if progress(at + 1, epochs.len()).is_break() {
+            return Err(engine::EngineError::Stopped.into());
+        }
+    }
+    let things = |at: Timestamp| things_at(intake, &system.label, at, progress);
+    let first = epochs.iter().map(|epoch| epoch.start()).find(|start| is_in(*start));
+    let begin = first.map(things).transpose()?.flatten();
+    let Some((epoch, things)) = things(last)? else { return Ok(None) };
+    let findings =
+        if range.from.is_some() { findings.into_values().collect() } else { follower.open() };
+    Ok(Some(Moment { system: system.label.clone(), epoch, things, follower, begin, findings }))
 }
 
 /// Keeps a finding as it was at its worst.
@@ -184,7 +220,9 @@ fn findings(before: &Moment<'_>, after: &Moment<'_>) -> Vec<FindingChange> {
         };
         all.push(FindingChange { how, finding: finding.clone() });
     }
-    for finding in then.iter().filter(|finding| same(now, finding).is_none()).cloned() {
+    // An event such as a restart does not end.
+    let lasting = then.iter().filter(|finding| !finding.momentary);
+    for finding in lasting.filter(|finding| same(now, finding).is_none()).cloned() {
         // Nobody who did not look can say that something is good.
         let is_good = matches!(after.follower.verdict(&finding), Some("ok" | "not_applicable"));
         all.push(FindingChange { how: if is_good { "gone" } else { "not_seen" }, finding });

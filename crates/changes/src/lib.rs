@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `things` | the servers, services, streams and consumers of an epoch, by what stays the same of them |
 //! | `compare` | what differs between two of these lists |
+//! | `says` | changes and rates as sentences |
 //! | [`timeline`] | what happened along a recording, in order |
 //! | [`diff`] | how one recording, or one moment of it, differs from another |
 //!
@@ -11,6 +12,7 @@
 
 mod compare;
 pub mod diff;
+mod says;
 mod things;
 pub mod timeline;
 

@@ -1,12 +1,12 @@
 //! The servers, services, streams and consumers of an epoch, by what stays the same of them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_export::list::{self, Exported};
 use nats_hindsight_export::table::{Role, Row, Value};
 use schemars::JsonSchema;
 use serde::Serialize;
-use smol_str::SmolStr;
+use smol_str::{SmolStr, format_smolstr};
 
 /// Something that can appear, change and disappear.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
@@ -55,6 +55,9 @@ pub(crate) const PROCESS: &str = "process";
 pub(crate) const LOADED: &str = "configuration";
 /// The name of the fact that counts instances by version.
 pub(crate) const INSTANCES: &str = "instances";
+
+/// What the names of the facts begin with that say which servers report a part of JetStream.
+const HOST: &str = "hosted by ";
 
 const SOURCES: [Source; 6] = [
     Source {
@@ -143,6 +146,10 @@ pub(crate) fn add(things: &mut Things, tables: &[Exported], at: usize, rows: &[R
         if leads || known.is_empty() {
             known.extend(facts);
         }
+        if source.table != "servers" {
+            let host = format_smolstr!("{HOST}{}", text(of("told_by")));
+            known.insert(host, Fact { role: Role::Gauge, value: Value::Null });
+        }
     }
     for (thing, versions) in counts {
         let value = Value::Text(serde_json::json!(versions).to_string().into());
@@ -151,6 +158,17 @@ pub(crate) fn add(things: &mut Things, tables: &[Exported], at: usize, rows: &[R
             .or_default()
             .insert(INSTANCES.into(), Fact { role: Role::Gauge, value });
     }
+}
+
+/// The servers that report a stream, a consumer, an account or a meta group.
+pub(crate) fn hosts(facts: &Facts) -> impl Iterator<Item = &str> {
+    facts.keys().filter_map(|name| name.strip_prefix(HOST))
+}
+
+/// The names of all servers that answered.
+pub(crate) fn servers(things: &Things) -> BTreeSet<&str> {
+    let servers = things.keys().filter(|thing| thing.kind == "server").map(Thing::name);
+    servers.chain(things.values().flat_map(hosts)).collect()
 }
 
 fn text(value: Option<&Value>) -> SmolStr {

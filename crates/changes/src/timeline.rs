@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, btree_map::Entry as Slot};
 use jiff::Timestamp;
 use nats_hindsight_analyzer::engine::{self, Progress};
 use nats_hindsight_analyzer::report::{Finding, Sentence, SystemReport};
+use nats_hindsight_analyzer::words::duration_ms;
 use nats_hindsight_export::{EpochRead, ExportError, Options, read};
 use nats_hindsight_model::intake::Intake;
 use schemars::JsonSchema;
@@ -42,6 +43,8 @@ pub enum Kind {
         code: &'static str,
         /// Its worst severity.
         severity: &'static str,
+        /// Whether it happened at one moment, like a restart. Then no entry closes it.
+        momentary: bool,
     },
     /// A finding ended.
     Closed {
@@ -115,17 +118,18 @@ fn of_report(system: &SystemReport) -> Vec<Happened> {
     };
     let opened = |finding: &Finding| {
         let (code, severity) = (finding.code, finding.worst_severity.as_str());
-        let what = Kind::Opened { finding: finding.id.clone(), code, severity };
+        let momentary = finding.momentary;
+        let what = Kind::Opened { finding: finding.id.clone(), code, severity, momentary };
         at(&finding.opened.moment.time, finding.says.clone(), what)
     };
     let closed = |finding: &Finding| {
-        let closed = finding.closed.as_ref()?;
+        let closed = finding.closed.as_ref().filter(|_| !finding.momentary)?;
         let (code, how) = (finding.code, closed.how);
         let what = Kind::Closed { finding: finding.id.clone(), code, how };
         at(&closed.moment.time, finding.says.clone(), what)
     };
     let pause = |pause: &nats_hindsight_analyzer::report::Pause| {
-        let says = format!("nothing was recorded for {} s", pause.ms / 1000);
+        let says = format!("nothing was recorded for {}", duration_ms(pause.ms));
         at(&system.epochs.get(pause.before)?.time, Sentence::from(says.as_str()), Kind::Pause)
     };
     let findings = system.findings.iter();
@@ -166,9 +170,13 @@ impl Along {
             }
             Slot::Occupied(last) => last.into_mut(),
         };
+        let mut offline = Things::new();
         for change in compare((last, *all_told), (&things, epoch.complete)) {
-            // The report says who did not answer.
+            // The findings say who did not answer, and what is offline.
             if change.what == What::NotSeen {
+                if epoch.complete {
+                    offline.extend(last.remove_entry(&change.thing));
+                }
                 continue;
             }
             let field = match &change.what {
@@ -187,6 +195,8 @@ impl Along {
         }
         if epoch.complete {
             (*last, *all_told) = (things, true);
+            // What comes back with its server is not new.
+            last.extend(offline);
         } else {
             // Whoever is missing may still be there.
             for (thing, facts) in things {

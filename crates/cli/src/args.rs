@@ -7,10 +7,10 @@ use clap::{Parser, Subcommand};
 use clap_complete::Shell;
 
 use crate::analyze::AnalyzeArgs;
-use crate::changes::{DiffArgs, TimelineArgs};
 use crate::checks::{ChecksArgs, ExplainArgs};
 use crate::collect::CollectArgs;
 use crate::cut::CutArgs;
+use crate::diff::DiffArgs;
 use crate::export::ExportArgs;
 use crate::gate::GateArgs;
 use crate::inspect::InspectArgs;
@@ -18,6 +18,7 @@ use crate::inventory::InventoryArgs;
 use crate::manual::ManArgs;
 use crate::output::Color;
 use crate::test::TestArgs;
+use crate::timeline::TimelineArgs;
 use crate::watch::WatchArgs;
 
 const EXAMPLES: &str = "\
@@ -60,7 +61,7 @@ pub(crate) enum Command {
     Inventory(InventoryArgs),
     /// Show what happened, in order: restarts, versions, leaders, findings and more.
     Timeline(TimelineArgs),
-    /// Show what is different between two recordings, or between two moments of one.
+    /// Show what is different between two recordings, or between two epochs of one.
     Diff(DiffArgs),
     /// Cut a time range, or the smallest part that still shows a finding, out of a recording.
     Cut(CutArgs),

@@ -1,5 +1,6 @@
 //! `hindsight cut`: a part of a recording as a recording of its own.
 
+use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -11,10 +12,9 @@ use nats_hindsight_analyzer::report::{Finding, Report};
 use nats_hindsight_analyzer::survey;
 use nats_hindsight_files::NewFile;
 use nats_hindsight_model::intake::Intake;
-use nats_hindsight_settings::time::Time;
 
 use crate::error::{CliError, print_message};
-use crate::range::{self, Bounds};
+use crate::selection::Selection;
 use crate::sources::{self, SourceArgs};
 use crate::{finding_id, interrupt, results};
 
@@ -30,14 +30,10 @@ The bytes of the replies stay as they were recorded.";
 pub(crate) struct CutArgs {
     #[command(flatten)]
     sources: SourceArgs,
-    /// Keep epochs from here on.
-    #[arg(long, value_name = "TIME")]
-    from: Option<Time>,
-    /// Keep epochs up to here. A date includes its whole day.
-    #[arg(long, value_name = "TIME")]
-    to: Option<Time>,
-    /// Keep as few epochs as still show this finding: its id, or the beginning of it.
-    #[arg(long, value_name = "ID")]
+    #[command(flatten)]
+    selection: Selection,
+    /// Keep as few epochs as still show a finding (the start of its id), or all findings of a check.
+    #[arg(long, value_name = "ID|CODE|SLUG")]
     finding: Option<String>,
     /// The new file, which only you can read. An existing file is never replaced.
     #[arg(long, value_name = "FILE")]
@@ -52,8 +48,7 @@ pub(crate) fn run(args: &CutArgs, rules: &Rules) -> Result<ExitCode, CliError> {
         print_message("error", sources::no_epoch(intake.inputs.len() + intake.problems.len()));
         return Ok(ExitCode::from(3));
     }
-    let bounds = Bounds::options(args.from.as_ref(), args.to.as_ref());
-    let range = bounds.select(&range::starts(&intake))?;
+    let range = args.selection.keep_system(&mut intake)?;
     if let Some(id) = &args.finding {
         shrink(&mut intake, id, rules)?;
     }
@@ -91,17 +86,17 @@ fn findings(report: &Report) -> impl Iterator<Item = &Finding> {
     report.systems.iter().flat_map(|system| &system.findings)
 }
 
-/// Leaves out epochs as long as the finding is still found: first large parts, then smaller ones.
+/// Leaves out epochs as long as the findings are still found: first large parts, then smaller ones.
 fn shrink(intake: &mut Intake, id: &str, rules: &Rules) -> Result<(), CliError> {
     let mut options = Options { checks: rules.checks().to_vec(), ..Options::default() };
     let report = judge(intake, &options)?;
-    let id = finding_id::resolve(id, findings(&report).map(|finding| finding.id.as_str()))?;
-    let Some(wanted) = findings(&report).find(|finding| finding.id == id) else { return Ok(()) };
-    options.checks.retain(|check| check.code == wanted.code);
+    let ids: BTreeSet<&str> = finding_id::in_report(id, &report, rules)?.into_iter().collect();
+    let wanted: Vec<&Finding> = findings(&report).filter(|one| ids.contains(&*one.id)).collect();
+    options.checks.retain(|check| wanted.iter().any(|one| one.code == check.code));
+    let key = |one: &Finding| (one.fingerprint.clone(), one.worst_severity);
+    let wanted: BTreeSet<_> = wanted.into_iter().map(key).collect();
     let shows = |intake: &Intake| -> Result<bool, CliError> {
-        let report = judge(intake, &options)?;
-        let mut same = findings(&report).filter(|one| one.fingerprint == wanted.fingerprint);
-        Ok(same.any(|one| one.worst_severity == wanted.worst_severity))
+        Ok(wanted.is_subset(&findings(&judge(intake, &options)?).map(key).collect()))
     };
     let mut size = intake.epochs.len() / 2;
     while size > 0 {

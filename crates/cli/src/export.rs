@@ -12,6 +12,7 @@ use nats_hindsight_settings::Loader;
 use crate::error::{CliError, print_message};
 use crate::output::print_plain;
 use crate::progress::Progress;
+use crate::selection::Selection;
 use crate::sources::{self, SourceArgs};
 use crate::{interrupt, results};
 
@@ -31,6 +32,8 @@ Then ask with anything, such as DuckDB:
 pub(crate) struct ExportArgs {
     #[command(flatten)]
     sources: SourceArgs,
+    #[command(flatten)]
+    selection: Selection,
     /// A new or empty folder for the files: one for each table. Only you can read them.
     #[arg(long, value_name = "DIR", required = true)]
     out: Option<PathBuf>,
@@ -46,7 +49,7 @@ pub(crate) struct ExportArgs {
     /// List all tables with their columns, and write nothing.
     #[arg(long, exclusive = true)]
     tables: bool,
-    /// Call the system by this name, in place of its label: many systems are called `prod`.
+    /// Rename the system in the tables, since many are called `prod`. To select one, use --system.
     #[arg(long, value_name = "NAME")]
     name: Option<String>,
     /// Read thresholds, severities and exceptions for the table `findings` from this file.
@@ -88,11 +91,15 @@ pub(crate) fn run(args: &ExportArgs, mut loader: Loader) -> Result<ExitCode, Cli
     let Some(out) = &args.out else {
         return print_plain(&list::described(&tables)).map(|()| ExitCode::SUCCESS);
     };
-    let judging = loader.options(args.config.as_deref(), &[])?;
-    let options = nats_hindsight_export::Options { judging, name: args.name.clone() };
+    let mut judging = loader.options(args.config.as_deref(), &[])?;
     let failed = results::failed(out);
     interrupt::discard_output_on_signal()?;
-    let intake = sources::open(&args.sources)?;
+    let mut intake = sources::open(&args.sources)?;
+    let range = args.selection.keep_system(&mut intake)?;
+    (judging.from, judging.to) = (range.from, range.to);
+    // Without the other systems, a label such as `prod (2)` would lose its number.
+    let name = args.name.clone().or_else(|| args.selection.system.clone());
+    let options = nats_hindsight_export::Options { judging, name };
     let described = tables.iter().map(|one| one.table.clone());
     let files = Files::new(out, args.format.into(), args.partition, described).map_err(&failed)?;
     let progress = Progress::count("exporting");

@@ -10,6 +10,7 @@ use nats_hindsight_render::{json, text};
 use crate::error::{CliError, print_message};
 use crate::output::{Color, print};
 use crate::progress::Progress;
+use crate::selection::Selection;
 use crate::sources::{self, SourceArgs};
 
 const EXAMPLES: &str = "\
@@ -27,6 +28,8 @@ Exit codes:
 pub(crate) struct InspectArgs {
     #[command(flatten)]
     sources: SourceArgs,
+    #[command(flatten)]
+    selection: Selection,
     /// Format of the result.
     #[arg(long, value_enum, default_value_t)]
     format: Format,
@@ -43,7 +46,8 @@ enum Format {
 
 /// Surveys the recordings.
 pub(crate) fn run(args: &InspectArgs, rules: &Rules, color: Color) -> Result<ExitCode, CliError> {
-    let intake = sources::open(&args.sources)?;
+    let mut intake = sources::open(&args.sources)?;
+    args.selection.keep(&mut intake)?;
     let survey = {
         let progress = Progress::count("looking");
         let show = |done: usize, total: usize| progress.show(done as u64, total as u64);

@@ -13,6 +13,7 @@ use nats_hindsight_model::intake::{EpochIndex, Intake};
 
 use crate::error::{CliError, print_message};
 use crate::output::{epoch_time, print_plain};
+use crate::selection::Selection;
 use crate::sources::{self, SourceArgs};
 
 const EXAMPLES: &str = "\
@@ -26,6 +27,8 @@ Examples:
 pub(crate) struct InventoryArgs {
     #[command(flatten)]
     sources: SourceArgs,
+    #[command(flatten)]
+    selection: Selection,
 }
 
 /// How many members run each version.
@@ -42,14 +45,18 @@ struct Shown {
 }
 
 pub(crate) fn run(args: &InventoryArgs) -> Result<ExitCode, CliError> {
-    let intake = sources::open(&args.sources)?;
+    let mut intake = sources::open(&args.sources)?;
+    args.selection.keep(&mut intake)?;
     let (_, systems) = engine::systems(&intake, None)?;
     let last = match systems.as_slice() {
         [] => None,
         [system] => system.epochs.last().map(|(at, _)| &intake.epochs[*at]),
         several => {
             let names: Vec<&str> = several.iter().map(|system| system.label.as_str()).collect();
-            let text = format!("an inventory is of one system; these are {}", names.join(", "));
+            let text = format!(
+                "an inventory is of one system; these are {}; choose one with --system",
+                names.join(", ")
+            );
             return Err(CliError::Usage(text));
         }
     };

@@ -5,12 +5,12 @@
 
 mod analyze;
 mod args;
-mod changes;
 mod checks;
 mod collect;
 mod compare;
 mod completions;
 mod cut;
+mod diff;
 mod error;
 mod export;
 mod finding_id;
@@ -24,8 +24,10 @@ mod progress;
 mod query;
 mod range;
 mod results;
+mod selection;
 mod sources;
 mod test;
+mod timeline;
 mod watch;
 
 use std::io::Write as _;
@@ -101,8 +103,8 @@ fn run(cli: Cli) -> Result<ExitCode, CliError> {
         Command::Analyze(args) => analyze::run(&args, loader, cli.color),
         Command::Inspect(args) => inspect::run(&args, loader.rules(), cli.color),
         Command::Inventory(args) => inventory::run(&args),
-        Command::Timeline(args) => changes::show_timeline(&args, loader),
-        Command::Diff(args) => changes::show_diff(&args, loader),
+        Command::Timeline(args) => timeline::run(&args, loader),
+        Command::Diff(args) => diff::run(&args, loader),
         Command::Cut(args) => cut::run(&args, loader.rules()),
         Command::Export(args) => export::run(&args, loader),
         Command::Query { arguments } => query::run(arguments, cli.own_checks),

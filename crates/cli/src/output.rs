@@ -4,7 +4,10 @@ use std::io;
 
 use clap::ValueEnum;
 use jiff::Timestamp;
+use nats_hindsight_analyzer::plain;
+use nats_hindsight_analyzer::report::Sentence;
 use nats_hindsight_model::intake::UNKNOWN_TIME;
+use nats_hindsight_render::markdown;
 
 use crate::error::CliError;
 
@@ -30,6 +33,18 @@ pub(crate) enum Format {
     Json,
     /// For a ticket or a change request.
     Markdown,
+}
+
+impl Format {
+    /// What an entry of a list begins with.
+    pub(crate) fn bullet(self) -> &'static str {
+        if self == Self::Markdown { "- " } else { "" }
+    }
+
+    /// A sentence, escaped for this format.
+    pub(crate) fn prose(self, says: &Sentence) -> String {
+        if self == Self::Markdown { markdown::prose(says) } else { plain::shown(&says.to_string()) }
+    }
 }
 
 /// Digits of an id that are shown. The beginning of an id is enough wherever one is asked for.

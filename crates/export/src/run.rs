@@ -129,8 +129,9 @@ pub fn export(
 ) -> Result<Summary, ExportError> {
     let run = Run::new(intake, tables, options, progress)?;
     for system in &run.systems {
-        let epochs = system.epochs.iter().map(|(at, _)| day(intake.epochs[*at].start()));
-        let days: BTreeSet<String> = epochs.collect();
+        let epochs = system.epochs.iter().map(|(at, _)| &intake.epochs[*at]);
+        let days: BTreeSet<String> =
+            epochs.filter(|epoch| run.wants(epoch)).map(|epoch| day(epoch.start())).collect();
         days.iter().try_for_each(|day| files.claim(&system.label, day))?;
     }
     let summary =
@@ -271,8 +272,9 @@ impl<'a> Run<'a> {
         let of_system = &mut |mut system: SystemReport, of_system: Vec<Problem>| {
             system.system = name_of(&system.system);
             problems.extend(of_system);
-            let day = system.epochs.last().and_then(|epoch| epoch.time.get(..10));
-            let day = day.unwrap_or_default().to_owned();
+            let in_range = system.range.iter().flatten().last();
+            let epoch = in_range.map_or(system.epochs.last(), |[_, to]| system.epochs.get(*to));
+            let day = epoch.and_then(|epoch| epoch.time.get(..10)).unwrap_or_default().to_owned();
             written = judged.iter().try_for_each(|(table, exported, judged)| {
                 let rows = judged.rows(&system).into_iter().map(|row| exported.pick(row));
                 each(Part {

@@ -11,6 +11,8 @@ use jiff::fmt::temporal::{Pieces, TimeZoneAnnotation, TimeZoneAnnotationKind};
 use jiff::tz::Offset;
 use jiff::{SignedDuration, Timestamp};
 
+use crate::value;
+
 /// Most bytes of a time.
 const LONGEST: usize = 100;
 
@@ -27,7 +29,8 @@ pub struct Span {
     pub last: Timestamp,
 }
 
-/// A typed time. Its year or its whole date may be missing, and then a recording supplies it.
+/// A typed time. Its year or its whole date may be missing, and then a recording supplies it. A
+/// duration such as `10m` counts back from the last epoch of the recording.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Time {
     text: String,
@@ -44,6 +47,8 @@ enum Missing {
     Nothing,
     Year,
     Date,
+    /// It is a duration before the last epoch.
+    AllBut(SignedDuration),
 }
 
 impl Time {
@@ -54,12 +59,15 @@ impl Time {
 
     /// The spans that this can mean in a recording whose epochs start at these times, in order.
     pub fn spans_in(&self, epochs: &[Timestamp]) -> Vec<Span> {
+        if let Missing::AllBut(back) = self.missing {
+            return Vec::from_iter(epochs.iter().max().and_then(|end| before(*end, back)));
+        }
         let date_beside = |epoch: &Timestamp| {
             let day = self.offset.to_datetime(*epoch).date();
             match self.missing {
                 Missing::Nothing => Some(self.date),
                 Missing::Year => self.date.with().year(day.year()).build().ok(),
-                Missing::Date => Some(day),
+                Missing::Date | Missing::AllBut(_) => Some(day),
             }
         };
         let mut dates: Vec<Date> = epochs.iter().filter_map(date_beside).collect();
@@ -73,6 +81,14 @@ impl Time {
         let last = first.checked_add(self.unit - SignedDuration::from_nanos(1));
         Some(Span { first, last: last.unwrap_or(Timestamp::MAX) })
     }
+}
+
+/// The millisecond that lies a duration before the start of the last epoch.
+fn before(end: Timestamp, back: SignedDuration) -> Option<Span> {
+    let moment = end.checked_sub(back).unwrap_or(Timestamp::MIN);
+    let first = Timestamp::from_millisecond(moment.as_millisecond()).ok()?;
+    let last = first.checked_add(SignedDuration::from_nanos(999_999));
+    Some(Span { first, last: last.unwrap_or(Timestamp::MAX) })
 }
 
 impl fmt::Display for Time {
@@ -89,10 +105,21 @@ impl FromStr for Time {
             return Err(format!("a time has at most {LONGEST} characters"));
         }
         let text = text.trim();
+        if let Ok(millis) = value::duration_ms(text.strip_prefix('-').unwrap_or(text)) {
+            return Ok(Self {
+                text: text.to_owned(),
+                date: Date::default(),
+                missing: Missing::AllBut(SignedDuration::from_millis(millis)),
+                clock: civil::Time::default(),
+                offset: Offset::UTC,
+                unit: SignedDuration::from_millis(1),
+            });
+        }
         let refused = || {
             format!(
                 "`{text}` is not a time; write it as `2026-11-21T09:00:00Z`, `2026-11-21` or \
-                 `09:00:00`, in UTC or with an offset such as `+01:00`"
+                 `09:00:00`, in UTC or with an offset such as `+01:00`, or as a duration before the \
+                 end of the recording, such as `10m`"
             )
         };
         let (iso, missing, says_utc) = as_iso(text).ok_or_else(refused)?;
@@ -222,6 +249,20 @@ mod tests {
     }
 
     #[test]
+    fn a_duration_counts_back_from_the_last_epoch() {
+        let epochs =
+            ["2026-11-21T09:30:00.5Z", "2026-11-21T08:00:00Z"].map(|at| at.parse().unwrap());
+        for (text, first) in [("10m", "09:20"), ("-1h 5min", "08:25"), ("0s", "09:30")] {
+            let time: Time = text.parse().unwrap();
+            assert_eq!(
+                rfc3339(time.spans_in(&epochs)[0].first),
+                format!("2026-11-21T{first}:00.500Z")
+            );
+            assert_eq!(time.span(), None, "it needs a recording");
+        }
+    }
+
+    #[test]
     fn a_zone_that_cannot_be_used_is_refused() {
         for (text, why) in [
             ("2026-11-21T09:00[Europe/Berlin]", "names a time zone"),
@@ -259,7 +300,7 @@ mod tests {
         }
 
         #[test]
-        fn no_text_panics(text in "([0-9]{1,4}|Nov|UTC|≤|[-+:.,TZ \\[\\]]|\\PC){0,16}") {
+        fn no_text_panics(text in "([0-9]{1,4}|Nov|UTC|d|min|≤|[-+:.,TZ \\[\\]]|\\PC){0,16}") {
             if let Ok(time) = text.parse::<Time>() {
                 let spans = time.spans_in(&[Timestamp::MIN, Timestamp::MAX]);
                 prop_assert!(spans.iter().all(|span| span.first <= span.last));

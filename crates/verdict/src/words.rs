@@ -1,8 +1,12 @@
 //! Times, durations, epochs and counts in words.
 
+mod units;
+
 use jiff::Timestamp;
 
 use crate::report::{Closed, Moment, Opened, Severity};
+#[doc(hidden)]
+pub use units::in_unit;
 
 /// A duration in the two largest units that are not zero.
 pub fn duration_ms(millis: i64) -> String {

@@ -2,6 +2,7 @@
 
 mod baseline;
 mod browser;
+mod format;
 mod outcome;
 mod select;
 mod view;
@@ -27,9 +28,11 @@ use nats_hindsight_settings::time::Time;
 use crate::error::{CliError, print_message};
 use crate::output::{Color, print, printed};
 use crate::progress::Progress;
-use crate::range::{self, Bounds};
+use crate::range::Bounds;
+use crate::selection::Selection;
 use crate::sources::{self, SourceArgs};
 use crate::{interrupt, results};
+use format::{Format, report_target};
 use outcome::Outcome;
 
 const EXAMPLES: &str = "\
@@ -39,8 +42,9 @@ Examples:
   hindsight analyze recordings --finding 035f
   hindsight analyze recordings --from 2026-11-21T02:00:00Z --check SERVICE_002
   hindsight analyze recordings --from 12:20 --to 12:22:29
+  hindsight analyze recordings --from 30m --finding HINT_001
   ssh host cat /var/lib/hindsight/*.zst | hindsight analyze -
-  hindsight analyze recordings --fail-on critical --report json=report.json
+  hindsight analyze recordings --fail-on critical --report report.json
   hindsight analyze recordings --set SERVER_002.recent=30min --config hindsight.toml
 
 Exit codes:
@@ -58,12 +62,8 @@ pub(crate) struct AnalyzeArgs {
     #[command(flatten)]
     sources: SourceArgs,
 
-    /// Report only what overlaps the time from here on. All epochs are judged anyway.
-    #[arg(long, value_name = "TIME")]
-    from: Option<Time>,
-    /// Report only what overlaps the time up to here. A date includes its whole day.
-    #[arg(long, value_name = "TIME")]
-    to: Option<Time>,
+    #[command(flatten)]
+    selection: Selection,
     /// Report only what overlaps the last epoch at or before this time.
     #[arg(long, value_name = "TIME", conflicts_with_all = ["from", "to"])]
     at: Option<Time>,
@@ -81,8 +81,8 @@ pub(crate) struct AnalyzeArgs {
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
 
-    /// Show one finding in full. The start of its id is enough.
-    #[arg(long, value_name = "ID", conflicts_with = "full")]
+    /// Show one finding in full (the start of its id is enough), or all findings of a check.
+    #[arg(long, value_name = "ID|CODE|SLUG", conflicts_with = "full")]
     finding: Option<String>,
     /// Show everything: all findings in full, what is missing, and how much was judged.
     #[arg(long)]
@@ -90,15 +90,12 @@ pub(crate) struct AnalyzeArgs {
     /// Write the report as an HTML page to a temporary file, and open it in the browser.
     #[arg(long)]
     open: bool,
-    /// Report only this system.
-    #[arg(long, value_name = "NAME")]
-    system: Option<String>,
 
     /// Format of the report on standard output.
     #[arg(long, value_enum, default_value_t)]
     format: Format,
-    /// Also write the report to a file. Can be repeated.
-    #[arg(long, value_name = "FORMAT=FILE", value_parser = report_target)]
+    /// Also write the report to a file, by default in the format of its extension. Can be repeated.
+    #[arg(long, visible_alias = "out", value_name = "[FORMAT=]FILE", value_parser = report_target)]
     report: Vec<(Format, PathBuf)>,
 
     /// Exit with 1 if anything reported, open or closed, was ever at least this severe.
@@ -128,33 +125,6 @@ impl AnalyzeArgs {
     }
 }
 
-/// Formats of the report. To add one, add a variant here, an arm in [`render`], and a file in
-/// `render` of the analyzer.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-enum Format {
-    /// For people: an overview on standard output, everything in a file.
-    #[default]
-    Text,
-    /// For programs: everything.
-    Json,
-    /// For people: one page that needs nothing else.
-    Html,
-    /// For a ticket.
-    Markdown,
-    /// One finding a line, as JSON.
-    Jsonl,
-    /// For spreadsheets.
-    Csv,
-    /// For code scanning, version 2.1.0.
-    Sarif,
-    /// For test reports: a check is a test case.
-    Junit,
-    /// Workflow commands, which GitHub Actions shows as annotations.
-    Github,
-    /// For the textfile collector of the Prometheus node exporter.
-    Prometheus,
-}
-
 /// The severity that makes the exit code 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 enum FailOn {
@@ -176,19 +146,6 @@ impl FailOn {
     }
 }
 
-fn report_target(text: &str) -> Result<(Format, PathBuf), String> {
-    let (format, path) = text
-        .split_once('=')
-        .filter(|(_, path)| !path.is_empty())
-        .ok_or("write it as FORMAT=FILE, such as json=report.json")?;
-    let format = Format::from_str(format, true).map_err(|_| {
-        let known = Format::value_variants().iter().filter_map(ValueEnum::to_possible_value);
-        let known: Vec<String> = known.map(|value| value.get_name().to_owned()).collect();
-        format!("there is no format `{format}`; use one of: {}", known.join(", "))
-    })?;
-    Ok((format, path.into()))
-}
-
 /// Judges the recordings, writes the report, and returns the exit code.
 pub(crate) fn run(
     args: &AnalyzeArgs,
@@ -206,7 +163,7 @@ pub(crate) fn run(
     results::protect(&inputs, args.report.iter().map(|(_, path)| path.as_path()))?;
     select_range(args, &intake, &mut options)?;
     let mut report = judge(&intake, &options, args.writes(&[Format::Html, Format::Json]))?;
-    if let Some(name) = &args.system {
+    if let Some(name) = &args.selection.system {
         view::only_system(&mut report, name)?;
     }
     let named: Vec<&str> = select::enabled(loader.rules(), &options.settings);
@@ -218,7 +175,7 @@ pub(crate) fn run(
         args.require_coverage.then_some(named),
     );
     let changes = changes(args, &intake, &options)?;
-    let view = view::text(&report, args)?;
+    let view = view::text(&report, args, loader.rules())?;
     let rendered =
         |format, style| render(&report, format, style, &changes, args, &outcome, loader.rules());
     let files = args.report.iter();
@@ -266,20 +223,11 @@ fn select_range(
     intake: &Intake,
     options: &mut Options,
 ) -> Result<(), CliError> {
-    if args.from.is_none() && args.to.is_none() && args.at.is_none() {
-        return Ok(());
-    }
-    let mut epochs = range::starts(intake);
-    if let Some(name) = &args.system {
-        let (_, systems) = engine::systems(intake, options.threads)?;
-        if let Some(system) = systems.iter().find(|system| system.label == *name) {
-            epochs = system.epochs.iter().map(|(at, _)| epochs[*at]).collect();
-        }
-    }
     if let Some(at) = &args.at {
-        options.at = Bounds::argument(format!("--at {at}"), None, Some(at)).select(&epochs)?.to;
-    } else {
-        let range = Bounds::options(args.from.as_ref(), args.to.as_ref()).select(&epochs)?;
+        let bounds = Bounds::argument(format!("--at {at}"), None, Some(at));
+        options.at = bounds.select(&args.selection.starts(intake)?)?.to;
+    } else if args.selection.has_range() {
+        let range = args.selection.range(intake)?;
         (options.from, options.to) = (range.from, range.to);
     }
     Ok(())

@@ -2,12 +2,13 @@
 
 use std::io::IsTerminal;
 
+use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::Report;
 use nats_hindsight_render::text;
 
 use super::AnalyzeArgs;
 use crate::error::CliError;
-use crate::finding_id;
+use crate::{finding_id, selection};
 
 /// Columns where there is no terminal.
 const COLUMNS: usize = 80;
@@ -15,36 +16,39 @@ const COLUMNS: usize = 80;
 /// A part of the text report.
 pub(super) enum View {
     Overview,
-    /// The finding with this id.
-    Finding(String),
+    /// The findings with these ids.
+    Findings(Vec<String>),
 }
 
 impl View {
     pub(super) fn render(&self, report: &Report, style: bool) -> String {
         match self {
             Self::Overview => text::overview(report, style, columns()),
-            Self::Finding(id) => text::finding(report, id, style).unwrap_or_default(),
+            Self::Findings(ids) => {
+                let findings = ids.iter().filter_map(|id| text::finding(report, id, style));
+                findings.collect::<Vec<_>>().join("\n")
+            }
         }
     }
 }
 
 /// The part that the arguments ask for; none if they ask for everything.
-pub(super) fn text(report: &Report, args: &AnalyzeArgs) -> Result<Option<View>, CliError> {
-    let Some(start) = &args.finding else {
+pub(super) fn text(
+    report: &Report,
+    args: &AnalyzeArgs,
+    rules: &Rules,
+) -> Result<Option<View>, CliError> {
+    let Some(wanted) = &args.finding else {
         return Ok((!args.full).then_some(View::Overview));
     };
-    let ids = report.findings_with(start).into_iter().map(|finding| finding.id.as_str());
-    Ok(Some(View::Finding(finding_id::resolve(start, ids)?.to_owned())))
+    let ids = finding_id::in_report(wanted, report, rules)?;
+    Ok(Some(View::Findings(ids.into_iter().map(str::to_owned).collect())))
 }
 
 /// Leaves only one system in the report.
 pub(super) fn only_system(report: &mut Report, name: &str) -> Result<(), CliError> {
     if !report.systems.iter().any(|system| system.system == name) {
-        let known: Vec<&str> = report.worst_first.iter().take(10).map(String::as_str).collect();
-        return Err(CliError::Usage(format!(
-            "there is no system `{name}` in the recordings; there is {}",
-            if known.is_empty() { "none".to_owned() } else { known.join(", ") }
-        )));
+        return Err(selection::no_such_system(name, &report.worst_first));
     }
     report.systems.retain(|system| system.system == name);
     report.worst_first.retain(|system| system == name);

@@ -1,0 +1,92 @@
+//! `--from`, `--to` and `--system`: the part of a recording that a command is about.
+
+use std::collections::BTreeSet;
+
+use clap::Args;
+use jiff::Timestamp;
+use nats_hindsight_analyzer::engine;
+use nats_hindsight_analyzer::words::first_of;
+use nats_hindsight_model::intake::Intake;
+use nats_hindsight_settings::time::Time;
+
+use crate::error::CliError;
+use crate::range::{self, Bounds, Range};
+
+/// Most systems that an error names.
+const NAMED: usize = 10;
+
+/// The options of every command that reads a recording.
+#[derive(Debug, Args)]
+pub(crate) struct Selection {
+    /// Start at this time: `2026-11-21T09:00Z`, `09:00`, or `10m` before the end of the recording.
+    #[arg(long, value_name = "TIME")]
+    pub(crate) from: Option<Time>,
+    /// End at this time. A date includes its whole day.
+    #[arg(long, value_name = "TIME")]
+    pub(crate) to: Option<Time>,
+    /// Only this system, if the recordings contain several.
+    #[arg(long, value_name = "NAME")]
+    pub(crate) system: Option<String>,
+}
+
+impl Selection {
+    /// Whether `--from` or `--to` is given.
+    pub(crate) fn has_range(&self) -> bool {
+        self.from.is_some() || self.to.is_some()
+    }
+
+    /// Whether a system is selected, by name or by default.
+    pub(crate) fn includes(&self, system: &str) -> bool {
+        self.system.as_deref().is_none_or(|wanted| wanted == system)
+    }
+
+    /// When the epochs of the selected system start. Times without a date refer to these.
+    pub(crate) fn starts(&self, intake: &Intake) -> Result<Vec<Timestamp>, CliError> {
+        Ok(match self.epochs_of_system(intake)? {
+            Some(epochs) => epochs.into_iter().map(|at| intake.epochs[at].start()).collect(),
+            None => range::starts(intake),
+        })
+    }
+
+    /// The selected time range.
+    pub(crate) fn range(&self, intake: &Intake) -> Result<Range, CliError> {
+        Bounds::options(self.from.as_ref(), self.to.as_ref()).select(&self.starts(intake)?)
+    }
+
+    /// Removes the epochs of other systems, and returns the selected time range.
+    pub(crate) fn keep_system(&self, intake: &mut Intake) -> Result<Range, CliError> {
+        if let Some(epochs) = self.epochs_of_system(intake)? {
+            let mut is_kept = (0..).map(|at| epochs.contains(&at));
+            intake.epochs.retain(|_| is_kept.next() == Some(true));
+        }
+        Bounds::options(self.from.as_ref(), self.to.as_ref()).select(&range::starts(intake))
+    }
+
+    /// Removes all epochs that are not selected.
+    pub(crate) fn keep(&self, intake: &mut Intake) -> Result<(), CliError> {
+        let range = self.keep_system(intake)?;
+        intake.epochs.retain(|epoch| range.contains(epoch.start()));
+        Ok(())
+    }
+
+    /// The positions of the epochs of `--system`. Without any epoch, the caller has a better message.
+    fn epochs_of_system(&self, intake: &Intake) -> Result<Option<BTreeSet<usize>>, CliError> {
+        let Some(name) = self.system.as_ref().filter(|_| !intake.epochs.is_empty()) else {
+            return Ok(None);
+        };
+        let (_, systems) = engine::systems(intake, None)?;
+        match systems.iter().find(|system| system.label == *name) {
+            Some(system) => Ok(Some(system.epochs.iter().map(|(at, _)| *at).collect())),
+            None => {
+                let known: Vec<String> = systems.into_iter().map(|system| system.label).collect();
+                Err(no_such_system(name, &known))
+            }
+        }
+    }
+}
+
+/// The error for a `--system` that is not among the known ones.
+pub(crate) fn no_such_system(name: &str, known: &[String]) -> CliError {
+    let known = if known.is_empty() { "none".to_owned() } else { first_of(known, NAMED) };
+    CliError::Usage(format!("there is no system `{name}` in the recordings; there is {known}"))
+}

@@ -14,6 +14,7 @@ pub mod page;
 pub mod prometheus;
 mod row;
 pub mod sarif;
+mod step;
 mod subject;
 pub mod text;
 mod value;

@@ -2,15 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::subject;
+use super::{step, subject};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{
-    Event, EventRow, Finding, Line, Moment, Report, Subject, SystemReport,
+    Event, EventRow, Finding, Invocation, Line, Moment, Report, Subject, SystemReport,
 };
 use nats_hindsight_analyzer::words::{is_unknown, known};
 
 /// The names of the fields of a row, in order.
-pub(super) const FIELDS: [&str; 16] = [
+pub(super) const FIELDS: [&str; 18] = [
     "system",
     "event",
     "id",
@@ -27,6 +27,8 @@ pub(super) const FIELDS: [&str; 16] = [
     "ended",
     "sure",
     "do",
+    "command",
+    "run_in",
 ];
 
 /// A finding of a system.
@@ -63,6 +65,15 @@ fn times(good: Option<&str>, first: &str, (state, time): (&str, &str)) -> String
     }
 }
 
+/// When an event happened. It is neither open nor over.
+fn happened(good: Option<&str>, last: &str) -> String {
+    match good {
+        _ if is_unknown(last) => "happened at an unknown time".to_owned(),
+        Some(good) => format!("happened between {good} and {last}"),
+        None => format!("happened at or before {last}"),
+    }
+}
+
 /// What is known of the end. Only what the last epoch has is open.
 fn ending<'a>(ended: Option<&'a str>, is_current: bool, last_seen: &'a str) -> (&'a str, &'a str) {
     match ended {
@@ -93,6 +104,7 @@ pub(super) fn entries(system: &SystemReport) -> impl Iterator<Item = Entry<'_>> 
     let end = system.epochs.last().map_or("", |epoch| epoch.time.as_str());
     system.events.iter().flat_map(Event::each_row).map(move |EventRow { ids, line, .. }| {
         let of_row = ids.iter().filter_map(|id| findings.get(id.as_str()));
+        let latest = of_row.clone().map(|finding| &finding.last_seen.time).max();
         let subjects: BTreeSet<&Subject> = of_row.map(|finding| &finding.subject).collect();
         let first = subjects.first().map_or_else(String::new, |first| subject::name(first));
         let more = subjects.len().saturating_sub(1);
@@ -106,11 +118,12 @@ pub(super) fn entries(system: &SystemReport) -> impl Iterator<Item = Entry<'_>> 
             id: ids.first().map_or("", String::as_str),
             count: ids.len(),
             subjects: plain::shown(&(first + &more)),
-            times: times(
-                good.as_deref(),
-                &line.since.time,
-                ending(until.as_deref(), line.is_current(), seen),
-            ),
+            times: if line.momentary {
+                happened(good.as_deref(), latest.unwrap_or(&line.since.time))
+            } else {
+                let end = ending(until.as_deref(), line.is_current(), seen);
+                times(good.as_deref(), &line.since.time, end)
+            },
         }
     })
 }
@@ -143,6 +156,9 @@ impl Row<'_> {
 
     /// When it began and ended.
     pub(super) fn times(&self) -> String {
+        if self.finding.momentary {
+            return happened(self.good_until(), &self.finding.last_seen.time);
+        }
         let opened = &self.finding.opened.moment.time;
         let ended = self.finding.closed.as_ref().map(|closed| closed.moment.time.as_str());
         times(
@@ -154,7 +170,7 @@ impl Row<'_> {
 
     /// The values of [`FIELDS`], safe to show.
     pub(super) fn values(&self) -> [String; FIELDS.len()] {
-        let finding = self.finding;
+        let (finding, run) = (self.finding, step::first_command(self.finding));
         let steps: Vec<String> = finding.steps.iter().map(ToString::to_string).collect();
         [
             self.system,
@@ -173,6 +189,8 @@ impl Row<'_> {
             self.ended().unwrap_or_default(),
             finding.sure.level,
             &steps.join("; "),
+            &run.map(Invocation::line).unwrap_or_default(),
+            &run.and_then(Invocation::run_in).unwrap_or_default(),
         ]
         .map(plain::shown)
     }

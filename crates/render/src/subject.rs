@@ -3,40 +3,39 @@
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::Subject;
 
+/// Characters of a public key, which servers and accounts have as their id.
+const KEY: usize = 56;
+/// Columns of a shortened key. Keys are random, so that is enough to tell them apart.
+const SHORT_KEY: usize = 24;
+
 /// A subject in words.
 pub(crate) fn name(subject: &Subject) -> String {
-    parts(subject).concat()
-}
-
-/// A subject in one line of at most so many columns. Names that are too long lose their middle; the
-/// words between them stay.
-pub(crate) fn heading(subject: &Subject, columns: usize) -> String {
-    let parts = parts(subject);
-    let [one, other] = [1, 3].map(|at| plain::width(parts[at]));
-    let room = columns.saturating_sub(plain::width(parts[0]) + plain::width(parts[2]));
-    // A name that needs less than half of the room leaves the rest to the other.
-    let for_other = other.min(room - one.min(room.div_ceil(2)));
-    let for_one = room - for_other;
-    let [one, other] = [(1, for_one), (3, for_other)].map(|(at, room)| plain::cut(parts[at], room));
-    [parts[0], &one, parts[2], &other].concat()
-}
-
-/// What the subject is, its name, what it belongs to, and the name of that.
-fn parts(subject: &Subject) -> [&str; 4] {
     match subject {
-        Subject::Cluster { cluster } => ["cluster ", cluster, "", ""],
-        Subject::Server { cluster, server } if cluster.is_empty() => ["server ", server, "", ""],
-        Subject::Server { cluster, server } => ["server ", server, " of cluster ", cluster],
-        Subject::LeafNode { leaf } => ["leaf node ", leaf, "", ""],
-        Subject::Service { account, service, .. } => ["service ", service, " of account ", account],
-        Subject::User { account, user, .. } => ["user ", user, " of account ", account],
-        Subject::Gateway { cluster, remote } => ["gateway to ", remote, " of cluster ", cluster],
-        Subject::Stream { account, stream, .. } => ["stream ", stream, " of account ", account],
-        Subject::Consumer { stream, consumer, .. } => {
-            ["consumer ", consumer, " of stream ", stream]
+        Subject::Cluster { cluster } => format!("cluster {cluster}"),
+        // A server without a cluster counts as a cluster of its own name.
+        Subject::Server { cluster, server } if cluster.is_empty() || cluster == server => {
+            format!("server {server}")
         }
-        Subject::Account { account, .. } => ["account ", account, "", ""],
-        Subject::MetaGroup { domain } if domain.is_empty() => ["meta group", "", "", ""],
-        Subject::MetaGroup { domain } => ["meta group of domain ", domain, "", ""],
+        Subject::Server { cluster, server } => format!("server {server} of cluster {cluster}"),
+        Subject::LeafNode { leaf } => format!("leaf node {leaf}"),
+        Subject::Service { account, service, .. } => {
+            format!("service {service} of account {account}")
+        }
+        Subject::User { account, user, .. } => format!("user {user} of account {account}"),
+        Subject::Gateway { cluster, remote } => format!("gateway to {remote} of cluster {cluster}"),
+        Subject::Stream { account, stream, .. } => format!("stream {stream} of account {account}"),
+        Subject::Consumer { account, stream, consumer, .. } => {
+            format!("consumer {stream} > {consumer} of account {account}")
+        }
+        Subject::Account { account, .. } => format!("account {account}"),
+        Subject::MetaGroup { domain } if domain.is_empty() => "meta group".to_owned(),
+        Subject::MetaGroup { domain } => format!("meta group of domain {domain}"),
     }
+}
+
+/// A name as it is, or a public key without its middle.
+pub(crate) fn name_or_short_key(name: &str) -> String {
+    let is_base32 = |byte: u8| byte.is_ascii_uppercase() || matches!(byte, b'2'..=b'7');
+    let is_key = name.len() == KEY && name.bytes().all(is_base32);
+    if is_key { plain::cut(name, SHORT_KEY) } else { name.to_owned() }
 }

@@ -48,3 +48,4 @@ mod streams;
 mod tickets;
 mod timelines;
 mod versions;
+mod wording;

@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::epoch::EpochSurvey;
+use super::servers::ServerSurvey;
 use crate::check::Check;
 use crate::verdict::Reason;
 
@@ -87,10 +88,16 @@ fn lacks(epochs: &[EpochSurvey], (group, rows): Need) -> Vec<Lack> {
 /// Whether an endpoint was answered. "No responders" is an answer of the server, too.
 fn is_answered(epoch: &EpochSurvey, endpoint: &Endpoint) -> bool {
     let answers = [Status::Ok, Status::Partial, Status::NoResponders];
-    epoch
-        .requests
-        .get(endpoint.as_str())
-        .is_some_and(|outcomes| answers.iter().any(|status| outcomes.contains_key(status.as_str())))
+    match epoch.requests.get(endpoint.as_str()) {
+        Some(outcomes) => answers.iter().any(|status| outcomes.contains_key(status.as_str())),
+        // An archive has replies about single accounts, and no record of their requests.
+        None => {
+            let has_reply = |server: &ServerSurvey| {
+                server.answers.get(endpoint.as_str()).is_some_and(|how| how == Status::Ok.as_str())
+            };
+            !epoch.is_saved && epoch.servers.values().any(has_reply)
+        }
+    }
 }
 
 /// The endpoints of a group whose lists of connections the check reads row by row.

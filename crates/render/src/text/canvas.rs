@@ -87,7 +87,7 @@ impl Canvas {
     /// A heading.
     pub(super) fn heading(&mut self, text: &str) {
         self.blank();
-        self.line(0, &[(Tone::Strong, text)]);
+        self.wrapped(0, Tone::Strong, text);
     }
 
     /// A paragraph.
@@ -117,6 +117,13 @@ impl Canvas {
             let label = plain::pad(if i == 0 { label } else { "" }, LABEL);
             self.line(indent, &[(Tone::Faint, &label), (Tone::Plain, line)]);
         }
+    }
+
+    /// One line that is neither wrapped nor cut, so that it can be copied.
+    pub(super) fn unbroken(&mut self, indent: usize, tone: Tone, text: &str) {
+        self.out.extend(std::iter::repeat_n(' ', indent));
+        self.push(tone, &plain::shown(text));
+        self.out.push('\n');
     }
 
     fn push(&mut self, tone: Tone, safe: &str) {

@@ -1,7 +1,7 @@
 //! What was checked and what was asked: without these numbers, "no finding" means nothing.
 
 use super::canvas::{Canvas, Tone};
-use crate::subject::name;
+use crate::subject::{name, name_or_short_key};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{CheckTotals, CoverageGap, CoverageRow, Exception};
 use nats_hindsight_analyzer::settings::BASELINE;
@@ -31,7 +31,7 @@ pub(super) fn exceptions(canvas: &mut Canvas, exceptions: &[Exception]) {
             name(&exception.subject),
             epochs(&exception.epochs)
         );
-        canvas.line(2, &[(Tone::Strong, exception.code), (Tone::Plain, &text)]);
+        canvas.paragraph(2, &format!("{}{text}", exception.code));
         canvas.labelled(4, "reason", &exception.reason);
     }
 }
@@ -95,6 +95,6 @@ fn gap_in_words(gap: &CoverageGap) -> String {
     if gap.targets.is_empty() {
         return text;
     }
-    let names: Vec<String> = gap.targets.iter().map(|target| plain::cut(target, 24)).collect();
+    let names: Vec<String> = gap.targets.iter().map(|target| name_or_short_key(target)).collect();
     format!("{text}: {}", first_of(&names, TARGETS))
 }

@@ -57,8 +57,12 @@ fn level(canvas: &mut Canvas, indent: usize, fields: &Map<String, Value>, depth:
 /// One scalar behind its label, wrapped beside it.
 fn row(canvas: &mut Canvas, indent: usize, column: usize, label: &str, text: &str) {
     let room = COLUMNS.saturating_sub(indent + column);
+    let fits = plain::width(label) < column;
+    if !fits {
+        canvas.wrapped(indent, Tone::Faint, label);
+    }
     for (i, line) in wrap(text, room).iter().enumerate() {
-        let label = format!("{} ", plain::pad(if i == 0 { label } else { "" }, column - 1));
+        let label = format!("{} ", plain::pad(if i == 0 && fits { label } else { "" }, column - 1));
         canvas.line(indent, &[(Tone::Faint, &label), (Tone::Plain, line)]);
     }
 }

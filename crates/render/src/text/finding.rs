@@ -2,20 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use super::canvas::{Canvas, INDENT, Tone};
+use super::canvas::{Canvas, INDENT, LABEL, Tone};
 use super::{details, timeline};
-use crate::page;
-use crate::value::scalar;
-use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{Evidence, Finding, Gap, SystemReport};
+use crate::subject::name_or_short_key;
+use crate::value::{label, recorded, scalar};
+use crate::{page, step};
+use nats_hindsight_analyzer::report::{Evidence, Finding, Gap, Severity, SystemReport};
 use nats_hindsight_analyzer::words::{
-    at_least, at_most, began, between, clock, count, ended, epochs, is_unknown,
+    at_least, at_most, began, between, clock, clock_beside, count, ended, epochs, is_unknown,
 };
 
 /// Facts shown; the rest is counted.
 const EVIDENCE: usize = 4;
-/// Columns of the name of a source.
-const SOURCE: usize = 24;
 /// Changes shown; earlier ones are counted.
 const CHANGES: usize = 6;
 
@@ -35,9 +33,7 @@ pub(super) fn draw(
     thresholds(canvas, finding, parameters);
     let sure = finding.sure.level.replace('_', " ");
     canvas.labelled(INDENT, "sure", &format!("{sure}: {}", finding.sure.because));
-    for (at, step) in finding.steps.iter().enumerate() {
-        canvas.labelled(INDENT, if at == 0 { "to do" } else { "" }, &step.to_string());
-    }
+    steps(canvas, finding);
     canvas.labelled(INDENT, "more", &format!("hindsight explain {}", finding.code));
 }
 
@@ -51,6 +47,9 @@ pub(super) fn draw_with(canvas: &mut Canvas, finding: &Finding, first: &str) {
 pub(super) fn draw_short(canvas: &mut Canvas, finding: &Finding) {
     title(canvas, finding);
     canvas.paragraph(INDENT, &finding.summary);
+    if finding.momentary {
+        return canvas.labelled(INDENT, "happened", &happened(finding));
+    }
     canvas.labelled(INDENT, "began", &began(&finding.opened));
     if let Some(closed) = &finding.closed {
         canvas.labelled(INDENT, "ended", &ended(closed, &finding.last_seen));
@@ -61,6 +60,7 @@ fn title(canvas: &mut Canvas, finding: &Finding) {
     let word = finding.severity.as_str().to_ascii_uppercase();
     let check = format!(" {} {}", finding.code, finding.slug);
     let state = match finding.closed {
+        _ if finding.momentary => "event",
         Some(_) => "closed",
         None if finding.is_current() => "open",
         None => "end not known",
@@ -77,7 +77,21 @@ fn title(canvas: &mut Canvas, finding: &Finding) {
     );
 }
 
-fn time(canvas: &mut Canvas, system: &SystemReport, finding: &Finding) {
+/// When an event happened. If several epochs in a row show it, the time covers them all.
+fn happened(finding: &Finding) -> String {
+    let last = &finding.last_seen;
+    match &finding.opened.last_good {
+        _ if is_unknown(&last.time) => format!("at an unknown time, seen in epoch {}", last.epoch),
+        Some(good) => {
+            let (from, to) = (clock(&good.time), clock_beside(&last.time, &good.time));
+            format!("between {from} and {to} (epochs {} and {})", good.epoch, last.epoch)
+        }
+        None => format!("at or before {} (epoch {})", clock(&last.time), last.epoch),
+    }
+}
+
+/// When a condition began and ended, and how long it lasted.
+fn interval(canvas: &mut Canvas, system: &SystemReport, finding: &Finding) {
     canvas.labelled(INDENT, "began", &began(&finding.opened));
     match &finding.closed {
         Some(closed) => canvas.labelled(INDENT, "ended", &ended(closed, &finding.last_seen)),
@@ -87,6 +101,14 @@ fn time(canvas: &mut Canvas, system: &SystemReport, finding: &Finding) {
         canvas.labelled(INDENT, "lasting", &lasting);
     }
     canvas.labelled(INDENT, "seen", &seen(finding));
+}
+
+fn time(canvas: &mut Canvas, system: &SystemReport, finding: &Finding) {
+    if finding.momentary {
+        canvas.labelled(INDENT, "happened", &happened(finding));
+    } else {
+        interval(canvas, system, finding);
+    }
     if finding.flaps > 0 {
         let before = count(finding.flaps, "earlier occurrence", "earlier occurrences");
         canvas.labelled(INDENT, "before", &format!("{before} in this recording"));
@@ -129,7 +151,9 @@ fn lasting(system: &SystemReport, finding: &Finding) -> Option<String> {
 /// In how many epochs it was seen, and in which it could not be judged.
 pub(super) fn seen(finding: &Finding) -> String {
     let (from, to) = (finding.opened.moment.epoch, finding.last_seen.epoch);
-    let hidden = (from..=to).filter(|epoch| timeline::is_hidden(finding, *epoch)).count();
+    let hiding = finding.gaps.iter().filter(|gap| !timeline::is_step(gap));
+    let hidden: usize =
+        hiding.map(|gap| (gap.to.min(to) + 1).saturating_sub(gap.from.max(from))).sum();
     let seen = count((to + 1).saturating_sub(from + hidden), "epoch", "epochs");
     let gaps = finding.gaps.iter().map(gap_in_words);
     std::iter::once(format!("in {seen}")).chain(gaps).collect::<Vec<_>>().join("; ")
@@ -157,7 +181,7 @@ fn changes(canvas: &mut Canvas, finding: &Finding) {
         let fields: Vec<String> = change
             .face
             .iter()
-            .map(|(key, value)| format!("{} {}", key.replace('_', " "), scalar(key, value)))
+            .map(|(key, value)| format!("{} {}", self::label(key), scalar(key, value)))
             .collect();
         let text = format!(
             "epoch {}, {}: {}; {}",
@@ -183,23 +207,28 @@ fn evidence(canvas: &mut Canvas, finding: &Finding) {
 }
 
 fn fact_in_words(fact: &Evidence) -> String {
-    if let Some(place) = &fact.where_ {
-        return format!(
-            "{} {} ({place})",
-            fact.name.replace('_', " "),
-            scalar(&fact.name, &fact.value)
-        );
+    let place = fact.where_.clone().unwrap_or_else(|| {
+        let (source, colon) =
+            (name_or_short_key(&fact.source), if fact.path.is_empty() { "" } else { ": " });
+        format!("{} of {source}, epoch {}{colon}{}", fact.endpoint, fact.epoch, fact.path)
+    });
+    format!("{} {} ({place})", fact.name, recorded(fact))
+}
+
+/// The steps, numbered if there are several, each with its command below it.
+fn steps(canvas: &mut Canvas, finding: &Finding) {
+    for (at, step) in finding.steps.iter().enumerate() {
+        let number = if finding.steps.len() > 1 { format!("{}. ", at + 1) } else { String::new() };
+        let run = finding.commands.get(at).filter(|run| !run.command.is_empty());
+        // Where to run it is not on the line of the command: a shell must never get an unquoted name.
+        let note = run.map(|run| step::note(run) + ":").unwrap_or_default();
+        let label = if at == 0 { "to do" } else { "" };
+        canvas.labelled(INDENT, label, &format!("{number}{step}{note}"));
+        if let Some(run) = run {
+            let tone = if run.changes { Tone::Of(Severity::Warning) } else { Tone::Strong };
+            canvas.unbroken(INDENT + LABEL + 2, tone, &run.line());
+        }
     }
-    format!(
-        "{} {} ({} of {}, epoch {}{}{})",
-        fact.name.replace('_', " "),
-        scalar(&fact.name, &fact.value),
-        fact.endpoint,
-        plain::cut(&fact.source, SOURCE),
-        fact.epoch,
-        if fact.path.is_empty() { "" } else { ": " },
-        fact.path
-    )
 }
 
 /// The thresholds of the check.

@@ -4,28 +4,28 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::canvas::{COLUMNS, Canvas, Tone, wrap};
 use nats_hindsight_analyzer::pace::Pace;
-use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{
-    EpochRow, FileState, Input, Report, Severity, SystemReport, runs,
+    EpochRow, FileState, Finding, Input, Report, Severity, SystemReport, runs,
 };
 use nats_hindsight_analyzer::words::{between, clock, count, duration_ms, epochs, is_unknown};
 
 /// Ends the list of missing data if it does not fit.
 const MORE: &str = " ... (more below)";
 
-/// The caveats of the headlines, and at most five lines. The last ones say what is missing.
+/// The caveats of the headlines, then what was read and found, how much was checked, and what is missing.
 pub(super) fn draw(canvas: &mut Canvas, report: &Report) {
     for system in report.systems.iter().filter(|system| !system.headline.caveat.is_empty()) {
         let label =
             if report.systems.len() > 1 { format!("{}: ", system.system) } else { String::new() };
         canvas.wrapped(0, Tone::Strong, &format!("{label}{}", system.headline.caveat));
     }
-    canvas.line(0, &[(Tone::Plain, &inputs(report))]);
+    canvas.paragraph(0, &inputs(report));
     canvas.line(0, &[(Tone::Plain, &time_range(report))]);
     if report.systems.is_empty() {
         return;
     }
     canvas.wrapped(0, Tone::Strong, &findings(report));
+    counts(canvas, report);
     let not_seen = format!("Not seen: {}.", not_seen(report).join("; "));
     let mut lines = wrap(&not_seen, COLUMNS);
     if lines.len() > 2 {
@@ -39,6 +39,18 @@ pub(super) fn draw(canvas: &mut Canvas, report: &Report) {
     }
 }
 
+/// The counts of verdicts, and of files unless all were read.
+fn counts(canvas: &mut Canvas, report: &Report) {
+    for system in report.systems.iter().filter(|system| !system.headline.judged.is_empty()) {
+        let of =
+            if report.systems.len() > 1 { format!(" in {}", system.system) } else { String::new() };
+        canvas.paragraph(0, &format!("Checked{of}: {}.", system.headline.judged));
+    }
+    if let Some(files) = crate::files::counts(&report.inputs) {
+        canvas.paragraph(0, &format!("Files: {files}."));
+    }
+}
+
 fn inputs(report: &Report) -> String {
     let total: usize = report.systems.iter().map(|system| system.epochs.len()).sum();
     let collectors: BTreeSet<&str> = report
@@ -48,7 +60,7 @@ fn inputs(report: &Report) -> String {
         .collect();
     let system = match report.systems.as_slice() {
         [] => "of no system".to_owned(),
-        [only] => format!("of system {}", plain::cut(&only.system, 28)),
+        [only] => format!("of system {}", only.system),
         several => format!("of {} systems", several.len()),
     };
     let files = report.inputs.iter().flat_map(Input::files);
@@ -61,10 +73,7 @@ fn inputs(report: &Report) -> String {
     );
     match collectors.first() {
         None => format!("{text} no collector."),
-        Some(only) if collectors.len() == 1 => {
-            let room = COLUMNS.saturating_sub(plain::width(&text) + " collector .".len()).max(12);
-            format!("{text} collector {}.", plain::cut(only, room))
-        }
+        Some(only) if collectors.len() == 1 => format!("{text} collector {only}."),
         Some(_) => format!("{text} {} collectors.", collectors.len()),
     }
 }
@@ -89,7 +98,7 @@ fn findings(report: &Report) -> String {
         return "No findings in the part that could be checked.".to_owned();
     }
     if all.is_empty() {
-        return "Found nothing wrong in what could be judged.".to_owned();
+        return "No problems found.".to_owned();
     }
     let words: Vec<String> = Severity::ALL
         .iter()
@@ -100,13 +109,18 @@ fn findings(report: &Report) -> String {
         .filter(|(_, number)| *number > 0)
         .map(|(severity, number)| format!("{number} {}", severity.as_str()))
         .collect();
-    let open = all.iter().filter(|finding| finding.is_current()).count();
-    let closed = all.iter().filter(|finding| finding.closed.is_some()).count();
-    let unseen = match all.len() - open - closed {
+    let (events, lasting): (Vec<&Finding>, Vec<_>) = all.iter().partition(|one| one.momentary);
+    let open = lasting.iter().filter(|finding| finding.is_current()).count();
+    let closed = lasting.iter().filter(|finding| finding.closed.is_some()).count();
+    let unseen = match lasting.len() - open - closed {
         0 => String::new(),
         unseen => format!(" {unseen} last seen earlier,"),
     };
-    format!("Found {}; {open} open at the end,{unseen} {closed} closed.", words.join(", "))
+    let events = match events.len() {
+        0 => String::new(),
+        events => format!(", {}", count(events, "event", "events")),
+    };
+    format!("Found {}; {open} open at the end,{unseen} {closed} closed{events}.", words.join(", "))
 }
 
 /// What is missing, so that no reader takes silence for good news.

@@ -5,7 +5,7 @@ use serde_json::{Map, Value};
 
 use super::canvas::{COLUMNS, Canvas, INDENT, Tone, wrap};
 use super::finding::seen;
-use crate::subject::heading;
+use crate::subject::name;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::Finding;
 use nats_hindsight_analyzer::words::{capital, clock, count, no_less_than, no_more_than};
@@ -45,7 +45,7 @@ fn row([from, to, least, most]: [&str; 4]) -> String {
 }
 
 fn draw_window(canvas: &mut Canvas, window: &Finding) {
-    canvas.line(2, &[(Tone::Strong, &heading(&window.subject, COLUMNS - 2))]);
+    canvas.wrapped(2, Tone::Strong, &name(&window.subject));
     let from = &window.opened.moment.time;
     let to = if window.is_current() { "open" } else { &window.last_seen.time };
     let lasted =

@@ -92,7 +92,11 @@ pub(super) fn by_server(canvas: &mut Canvas, epochs: &[EpochSurvey]) {
         let marks: String = endpoints.iter().map(|endpoint| cell_mark(row.get(endpoint))).collect();
         let name =
             if cluster.is_empty() { (*name).to_owned() } else { format!("{cluster}/{name}") };
-        let name = plain::pad(&name, SERVER - 1) + " ";
+        let fits = plain::width(&name) < SERVER;
+        if !fits {
+            canvas.paragraph(2, &name);
+        }
+        let name = plain::pad(if fits { &name } else { "" }, SERVER);
         canvas.line(2, &[(Tone::Plain, &name), (Tone::Plain, &marks)]);
         for (outcome, endpoints) in failures(row) {
             canvas.labelled(4, "", &format!("{outcome}: {}", endpoints.join(", ")));

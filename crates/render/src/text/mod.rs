@@ -22,7 +22,7 @@ pub use overview::overview;
 pub use survey::survey;
 
 use crate::subject;
-use canvas::{COLUMNS, Canvas};
+use canvas::Canvas;
 use nats_hindsight_analyzer::registry;
 use nats_hindsight_analyzer::report::{Finding, Report, Severity, Subject, SystemReport};
 
@@ -47,7 +47,7 @@ pub fn finding(report: &Report, id: &str, style: bool) -> Option<String> {
     let system = report.systems.iter().find(of)?;
     let finding = system.findings.iter().find(|finding| finding.id == id)?;
     let mut canvas = Canvas::new(style);
-    canvas.line(0, &[(canvas::Tone::Strong, &subject::heading(&finding.subject, COLUMNS))]);
+    canvas.wrapped(0, canvas::Tone::Strong, &subject::name(&finding.subject));
     finding::draw(&mut canvas, system, finding, &report.parameters);
     Some(canvas.into_text())
 }
@@ -93,7 +93,7 @@ fn draw_findings(
 ) {
     let mut events: BTreeMap<String, &Subject> = BTreeMap::new();
     for (subject, findings) in by_subject(findings) {
-        canvas.heading(&subject::heading(subject, COLUMNS));
+        canvas.heading(&subject::name(subject));
         for finding in findings {
             let first = event(finding).map(|event| *events.entry(event).or_insert(subject));
             match first.filter(|first| *first != subject) {
@@ -114,6 +114,7 @@ fn event(finding: &Finding) -> Option<String> {
 /// Whether a finding is still open, but has become mere information.
 fn is_long_gone(finding: &Finding) -> bool {
     finding.closed.is_none()
+        && !finding.momentary
         && finding.severity == Severity::Info
         && finding.worst_severity > Severity::Info
 }
@@ -121,8 +122,10 @@ fn is_long_gone(finding: &Finding) -> bool {
 /// Findings by subject, in the order in which the report first names the subject: worst first.
 fn by_subject(findings: Vec<&Finding>) -> Vec<(&Subject, Vec<&Finding>)> {
     let mut groups: Vec<(&Subject, Vec<&Finding>)> = Vec::new();
+    let mut places: BTreeMap<&Subject, usize> = BTreeMap::new();
     for finding in findings {
-        match groups.iter_mut().find(|(subject, _)| *subject == &finding.subject) {
+        let at = *places.entry(&finding.subject).or_insert(groups.len());
+        match groups.get_mut(at) {
             Some((_, group)) => group.push(finding),
             None => groups.push((&finding.subject, vec![finding])),
         }

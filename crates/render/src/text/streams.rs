@@ -45,7 +45,7 @@ fn totals(streams: &StreamsSurvey) -> String {
     let mut parts = vec![
         count(len(streams.streams), "stream", "streams"),
         format!("{} reported", count(len(streams.replicas), "replica", "replicas")),
-        format!("{} silent", streams.silent),
+        format!("{} not reported", streams.silent),
     ];
     if streams.unlisted > 0 {
         parts.push(format!("{} listed by no server", streams.unlisted));
@@ -83,7 +83,7 @@ fn table(canvas: &mut Canvas, rows: &[StreamSurvey]) {
     table.column("cluster", column(&|row| row.cluster.clone().unwrap_or_default()));
     table.column("replicas", column(&replicas));
     table.column("leader", column(&leader));
-    table.column("silent", column(&silent));
+    table.column("no report", column(&silent));
     table.column("last seq", column(&last_seq));
     table.draw(canvas, 2);
     canvas.rest(rows.len(), ROWS, "in the JSON output");
@@ -140,7 +140,7 @@ fn silent_servers(rows: &[StreamSurvey]) -> String {
     let shown: Vec<&str> = names.iter().copied().take(SHOWN).collect();
     match names.len().saturating_sub(SHOWN) {
         _ if names.is_empty() => String::new(),
-        0 => format!(" Silent: {}.", shown.join(", ")),
-        more => format!(" Silent: {} and {more} more.", shown.join(", ")),
+        0 => format!(" No report from {}.", shown.join(", ")),
+        more => format!(" No report from {} and {more} more.", shown.join(", ")),
     }
 }

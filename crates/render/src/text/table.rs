@@ -1,5 +1,7 @@
 //! Tables whose columns line up. Columns that do not fit are named below.
 
+use std::collections::BTreeSet;
+
 use super::canvas::{COLUMNS, Canvas, Tone};
 use nats_hindsight_analyzer::plain;
 
@@ -24,6 +26,8 @@ struct Column {
     head: String,
     cells: Vec<String>,
     width: usize,
+    /// The least width at which different cells still look different.
+    distinct: usize,
 }
 
 impl Column {
@@ -34,11 +38,23 @@ impl Column {
 
     /// The width of the column when it is as narrow as it can be.
     fn least(&self) -> usize {
-        match self.head.as_str() {
+        let least = match self.head.as_str() {
             _ if self.is_uncut() => self.width,
-            "id" => self.width.min(NARROWEST),
-            _ => self.width.min(NARROW),
-        }
+            "id" => NARROWEST,
+            _ => NARROW,
+        };
+        self.width.min(least.max(self.distinct))
+    }
+}
+
+/// The least width from which on no two cells are cut to the same text.
+fn distinct(cells: &[String], widest: usize) -> usize {
+    let different =
+        |width| cells.iter().map(|cell| plain::cut(cell, width)).collect::<BTreeSet<_>>().len();
+    let all = different(widest);
+    match (NARROWEST..=WIDEST_WHOLE.min(widest)).rev().find(|width| different(*width) < all) {
+        Some(WIDEST_WHOLE) => widest,
+        too_narrow => too_narrow.map_or(0, |width| width + 1),
     }
 }
 
@@ -46,9 +62,10 @@ impl Table {
     /// Adds a column on the right.
     pub(super) fn column(&mut self, head: &str, cells: Vec<String>) {
         let widest = cells.iter().map(|cell| plain::width(cell)).max().unwrap_or(0);
-        let mut column = Column { head: head.to_owned(), cells, width: 0 };
+        let distinct = distinct(&cells, widest);
+        let mut column = Column { head: head.to_owned(), cells, width: 0, distinct };
         let most = if column.is_uncut() { WIDEST_WHOLE } else { WIDEST };
-        column.width = widest.max(plain::width(head)).min(most);
+        column.width = widest.max(plain::width(head)).min(most.max(distinct));
         self.columns.push(column);
     }
 
@@ -67,7 +84,11 @@ impl Table {
         let rows = self.columns.first().map_or(0, |column| column.cells.len());
         for row in 0..rows {
             let text = self.line(|column| column.cells.get(row).map_or("", String::as_str));
-            canvas.line(indent, &[(Tone::Plain, &text)]);
+            if plain::width(text.trim_end()) > room {
+                canvas.paragraph(indent, &text);
+            } else {
+                canvas.line(indent, &[(Tone::Plain, text.trim_end())]);
+            }
         }
         if !left_out.is_empty() {
             let more = format!("… in the JSON report only: {}", left_out.join(", "));
@@ -91,17 +112,17 @@ impl Table {
             let wide = self
                 .columns
                 .iter_mut()
-                .filter(|column| column.width > NARROW && !column.is_uncut());
+                .filter(|column| column.width > NARROW.max(column.distinct) && !column.is_uncut());
             match wide.max_by_key(|column| (column.head == "id", column.width)) {
-                Some(column) => column.width = NARROW,
+                Some(column) => column.width = NARROW.max(column.distinct),
                 None => break,
             }
         }
         let lacking = total(&self.columns).saturating_sub(room + BETWEEN);
         let id = self.columns.iter_mut().find(|column| column.head == "id");
         // Narrow the id further only if everything fits then.
-        if let Some(id) = id.filter(|id| lacking > 0 && id.width >= NARROWEST + lacking) {
-            id.width = NARROWEST;
+        if let Some(id) = id.filter(|id| lacking > 0 && id.width >= id.least() + lacking) {
+            id.width = id.least();
         }
     }
 

@@ -32,6 +32,11 @@ fn finding() -> Finding {
         summary: "4 of 5 servers run 2.14.6, a4 runs 2.10.25.".into(),
         sure: Certainty { level: "proven", because: "5 replies say so".into() },
         steps: vec!["bring a4 to 2.14.6, like the others".into()],
+        commands: vec![],
+        why: None,
+        measure: None,
+        momentary: false,
+        also_explained_by: vec![],
         explained_by: None,
         told_by: None,
         claim: Claim::new(Verb::RUN, "2.14.6 beside 2.10.25", "bring a4 to 2.14.6"),
@@ -94,6 +99,7 @@ fn system(epochs: usize) -> SystemReport {
         range: None,
         system: "prod".into(),
         headline: Headline::default(),
+        story: Story::default(),
         events: vec![],
         servers: vec![],
         services: vec![],
@@ -325,28 +331,61 @@ fn a_table_names_the_columns_that_do_not_fit() {
     harmless(&text);
     let row = text.lines().find(|line| line.contains("8n51M70…")).unwrap_or_default();
     assert!(row.contains("2026-11-21 17:44:31.250  Stale Connection"), "{text}");
-    assert!(text.contains("in the JSON report only: connection, told by"), "{text}");
+    assert!(text.contains("in the JSON report only: connection, told_by"), "{text}");
     assert!(text.contains("age         0 s\n"), "{text}");
 }
 
 #[test]
-fn long_names_leave_the_words_of_a_heading() {
+fn a_long_name_is_wrapped_and_not_shortened() {
     let mut report = report(6);
-    let subject = |account: &str| Subject::Service {
-        account: account.into(),
+    let service = "s".repeat(200);
+    report.systems[0].findings[0].subject = Subject::Service {
+        account: "APP".into(),
         account_id: "ACC".into(),
-        service: "s".repeat(200).into(),
+        service: service.as_str().into(),
     };
-    report.systems[0].findings[0].subject = subject("APP");
-    let text = render(&report, false);
-    assert!(
-        text.lines()
-            .any(|line| line.starts_with("service sss") && line.ends_with("s of account APP"))
-    );
-    report.systems[0].findings[0].subject = subject(&"a".repeat(200));
     let text = render(&report, false);
     harmless(&text);
-    assert!(text.lines().any(|line| line.contains("…sss") && line.contains("s of account aaa")));
+    assert!(text.replace('\n', "").contains(&format!("{service} of account APP")), "{text}");
+}
+
+#[test]
+fn names_in_a_table_stay_distinct() {
+    let mut report = report(6);
+    let row = |n| json!({ "server": format!("nats-production-{n}-europe-west-example"), "lag": 1 });
+    report.systems[0].findings[0].details = json!({ "peers": [row(1), row(2)] });
+    let text = render(&report, false);
+    assert!(text.contains("nats-production-1") && text.contains("nats-production-2"), "{text}");
+}
+
+#[test]
+fn a_command_stays_on_one_line_and_a_change_is_marked() {
+    let mut report = report(6);
+    let name = format!("it's {}", "x".repeat(90));
+    let finding = &mut report.systems[0].findings[0];
+    finding.steps.push("remove the peer".into());
+    let remove = Invocation {
+        command: ["nats", "server", "cluster", "peer-remove", &name].map(str::to_owned).to_vec(),
+        system_account: true,
+        changes: true,
+        account: None,
+    };
+    finding.commands = vec![Invocation::default(), remove.clone()];
+    let text = render(&report, false);
+    let wanted = format!(
+        "2. remove the peer (system account; this changes the system):\n{:16}{}\n",
+        "",
+        remove.line()
+    );
+    assert!(text.contains(&wanted), "{text}");
+}
+
+#[test]
+fn a_server_without_a_cluster_is_named_once() {
+    let mut report = report(6);
+    report.systems[0].findings[0].subject =
+        Subject::Server { cluster: "n2".into(), server: "n2".into() };
+    assert!(render(&report, false).contains("\nserver n2\n"));
 }
 
 #[test]

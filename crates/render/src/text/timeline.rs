@@ -81,12 +81,6 @@ fn marks(finding: &Finding) -> Vec<Mark> {
         .collect()
 }
 
-/// Whether an epoch of a finding could not be judged.
-pub(super) fn is_hidden(finding: &Finding, epoch: usize) -> bool {
-    let within = |gap: &&Gap| (gap.from..=gap.to).contains(&epoch);
-    finding.gaps.iter().filter(within).any(|gap| !is_step(gap))
-}
-
 /// Whether a gap is a step between two epochs in which nothing was recorded. It hides no epoch.
 pub(super) fn is_step(gap: &Gap) -> bool {
     gap.reason == "not_recorded"

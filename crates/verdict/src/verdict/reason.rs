@@ -195,24 +195,24 @@ impl Reason {
     #[expect(clippy::too_many_lines, reason = "one arm for each reason")]
     pub const fn text(self) -> &'static str {
         match self {
-            Self::NotSeen => "no reply in this epoch says anything about it",
+            Self::NotSeen => "no server reported the subject of an earlier finding",
             Self::OutOfOrder => {
-                "the servers' clocks went backwards, so it cannot be compared with the epoch before"
+                "the servers' clocks went backwards, so this epoch cannot be compared with the previous one"
             }
             Self::CheckFailed => "the check crashed; other checks are not affected",
             Self::ServerSilent => "a server did not answer",
             Self::MembershipUnknown => "it is uncertain which servers belong to the cluster",
-            Self::NoPeer => {
-                "the server did not answer, nor did any other server that knows whether it still runs"
-            }
+            Self::NoPeer => "a server did not answer, and neither did any of its peers",
             Self::VersionUnseen => "no reply has the version of a server",
             Self::SettingsUnseen => "no readable VARZ reply has all settings of a server",
-            Self::FieldUnseen => "the reply of the server lacks a field that the check needs",
-            Self::NotMeasured => "a connection is so new that the server has not measured it yet",
-            Self::FirstEpoch => "only a later epoch shows whether it changed",
-            Self::HistoryShort => "the recording is shorter than the time that it takes to know",
-            Self::Electing => "its servers have no leader at this moment",
-            Self::NotAsked => "the recording has no request that would show it",
+            Self::FieldUnseen => "a reply lacks a field that the check needs",
+            Self::NotMeasured => "the server has not yet measured the RTT of a new connection",
+            Self::FirstEpoch => "changes and rates need an earlier epoch to compare with",
+            Self::HistoryShort => {
+                "the recording is shorter than the period that the check looks at"
+            }
+            Self::Electing => "a Raft group had no leader, possibly during an election",
+            Self::NotAsked => "the monitoring data that the check needs was not requested",
             Self::Contradiction => "replies contradict each other",
             Self::InstanceSilent => "an instance of the service did not answer",
             Self::AppVersionUnseen => {
@@ -222,38 +222,37 @@ impl Reason {
             Self::ContractUnseen => {
                 "an instance gave no readable INFO reply, so its endpoints are unknown"
             }
-            Self::FacetUnseen => "no reply shows the part that differed before",
+            Self::FacetUnseen => "no reply has the property that differed before",
             Self::ConnectionsIncomplete => "a server did not list all its connections",
             Self::ConnectionsSelected => "the recording lists only connections of services",
             Self::Unlisted => {
-                "the instance that answered is on no list of connections, so a second one that does \
-                 not answer would be on none either"
+                "a service instance answered but is not listed in CONNZ, so an unresponsive instance \
+                 would go unnoticed"
             }
             Self::BehindLeaf => {
                 "the service runs behind a leaf node, where its connections are not listed"
             }
             Self::AccountUnreachable => "the collector could not ask the services of the account",
             Self::Denied => "permissions do not allow the request",
-            Self::Settling => "a server that it depends on has just restarted",
+            Self::Settling => "a server had just restarted and may still have been recovering",
             Self::Unaskable => {
-                "no instance answered the request to all services, and the name of the service \
-                 cannot be part of a subject: it cannot be asked by name, and no list of connections \
-                 shows it"
+                "no instance answered service discovery, and the service name is not a valid subject \
+                 token, so the service can neither be requested by name nor found in CONNZ"
             }
             Self::ZeroUnproven => "no instance answered, but one may still be running",
             Self::ClockUnseen => "no reply has the server's time",
             Self::ClockUntimed => {
-                "replies have the server's time, but the recording does not say when they arrived; \
-                 archives of `nats audit gather` and saved replies never do"
+                "clocks were not checked, because archives of `nats audit gather` and saved replies \
+                 have no arrival times"
             }
             Self::JwtUnreadable => {
-                "the JWT of a connection cannot be read; servers hide those of bearer tokens"
+                "the JWT of a connection cannot be read; servers omit the JWT of bearer tokens"
             }
             Self::EarlierError => {
-                "the server stopped looking at its health when it found something else to be wrong"
+                "HEALTHZ stopped at its first error and skipped the remaining health checks"
             }
-            Self::UserHidden => "an older collector hid which user each connection has",
-            Self::LoginUnproven => "no connection shows whether clients need a login",
+            Self::UserHidden => "an older collector redacted the user names of connections",
+            Self::LoginUnproven => "no connection shows whether authentication is required",
             Self::Interrupted => {
                 "the recording was interrupted before the collector had asked everything"
             }
@@ -262,10 +261,12 @@ impl Reason {
                  leaf connection"
             }
             Self::AccountsIncomplete => {
-                "a server answered, but its pages of JSZ repeat some accounts and lack others"
+                "a server answered, but its JSZ pages repeat some accounts and omit others"
             }
             Self::SharedUrl => "an --http URL leads to several servers",
-            Self::Rounded => "the `nats` tool prints sizes rounded, and the missing digits decide",
+            Self::Rounded => {
+                "the `nats` tool rounds sizes, and the result depends on the exact value"
+            }
         }
     }
 
@@ -275,9 +276,9 @@ impl Reason {
         match self {
             Self::NotSeen => "record the system again with the same connections",
             Self::OutOfOrder => "check the clock of the collector's machine",
-            Self::CheckFailed => "report it: this is a defect of hindsight",
+            Self::CheckFailed => "report this as a bug in hindsight",
             Self::ServerSilent | Self::NoPeer => {
-                "check whether the server hangs, shuts down or is cut off; then record another epoch"
+                "check whether the server is hung, shutting down or partitioned; then record another epoch"
             }
             Self::MembershipUnknown => {
                 "allow the system user to request ROUTEZ and VARZ from every server, or give the \
@@ -305,7 +306,9 @@ impl Reason {
                 "record with --profile standard or full, and a connection to the system account \
                  (--server or --context)"
             }
-            Self::InstanceSilent => "check those that do not answer; then record another epoch",
+            Self::InstanceSilent => {
+                "check the instances that did not answer; then record another epoch"
+            }
             Self::AppVersionUnseen => {
                 "record with a connection to the account (--account-server or --account-context)"
             }
@@ -318,16 +321,16 @@ impl Reason {
             }
             Self::ConnectionsSelected => "record with --profile full, which lists all connections",
             Self::Unlisted => {
-                "record another epoch; a service is never listed if its name cannot be part of a \
-                 subject (blanks, dots, wildcards)"
+                "record another epoch; a service is never listed if its name is not a valid \
+                 subject token (spaces, dots, wildcards)"
             }
-            Self::BehindLeaf => "record on the side of the leaf node too",
+            Self::BehindLeaf => "also record the leaf node",
             Self::AccountUnreachable => "check the user of --account-server or --account-context",
             Self::Denied => "allow the user to publish to $SRV.> and to subscribe to its inbox",
             Self::Settling => "record another epoch after the restart",
             Self::Unaskable => {
-                "give the service a name without blanks, dots and wildcards; until then only an \
-                 answer shows whether it runs"
+                "give the service a name without spaces, dots and wildcards; until then only a \
+                 reply shows that the service is running"
             }
             Self::ZeroUnproven => {
                 "record with a connection to the account (--account-server) and one to the system \
@@ -335,9 +338,11 @@ impl Reason {
             }
             Self::ClockUnseen => "allow the system user to request STATSZ",
             Self::ClockUntimed => "record with `hindsight collect`, which measures round trips",
-            Self::JwtUnreadable => "look up the user where it was issued (`nsc describe user`)",
-            Self::EarlierError => "look at what SERVER_001 and SERVER_014 say of it",
-            Self::Interrupted => "record another epoch, and let it run to its end",
+            Self::JwtUnreadable => "look up the user with `nsc describe user`",
+            Self::EarlierError => {
+                "fix the error that SERVER_001 or SERVER_014 reports, then record again"
+            }
+            Self::Interrupted => "record another epoch, and let the collector finish",
             Self::LeafLimit => {
                 "record that server with --http or a connection of its own, or raise max_payload"
             }

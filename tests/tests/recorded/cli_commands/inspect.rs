@@ -88,8 +88,8 @@ fn streams_are_listed_with_their_silent_replicas() {
     let ran = hindsight(&[&"inspect", &path]);
     assert_eq!(ran.code, 0, "{}", ran.stderr);
     for wanted in [
-        "  2 streams, 3 replicas reported, 1 silent.\n",
-        "  APP      ORDERS  A        2 of 3    a1      a3      20\n",
+        "  2 streams, 3 replicas reported, 1 not reported.\n",
+        "  APP      ORDERS  A        2 of 3    a1      a3         20\n",
     ] {
         assert!(ran.stdout.contains(wanted), "{wanted}\n{}", ran.stdout);
     }

@@ -103,7 +103,7 @@ fn versions_are_shortened_and_escaped() {
     let text = text_of(&recording, true);
     assert!(!ledger(&text).is_empty());
     for line in text.lines() {
-        assert!(line.chars().count() <= 80, "{line}");
+        assert!(line.chars().count() <= 80 || line.trim().starts_with("nats "), "{line}");
         assert!(!line.contains('\u{1b}') && !line.contains('\u{202e}'), "{line:?}");
     }
 }

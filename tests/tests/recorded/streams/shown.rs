@@ -34,15 +34,15 @@ fn the_last_epoch_is_listed_with_earlier_silent_replicas() {
     let survey = surveyed(&bundle("jetstream_faults"));
     let wanted = "\
 Streams in epoch 5, 2026-11-21 09:43:53.671
-  6 streams, 16 replicas reported, 0 silent.
-  account  stream   cluster  replicas  leader  silent  last seq
-  APP      CALM     A        3 of 3    a2              50
-  APP      FULL     A        3 of 3    a1              200
-  APP      LAG      A        3 of 3    a2              450
-  APP      UNSET    A        3 of 3    a2              0
-  APP      WATCHED  A        3 of 3    a3              60
-  APP      WORK     A        1 of 1    a3              150
-  epoch 3: 6 streams, 11 replicas reported, 5 silent. Silent: a1.
+  6 streams, 16 replicas reported, 0 not reported.
+  account  stream   cluster  replicas  leader  no report  last seq
+  APP      CALM     A        3 of 3    a2                 50
+  APP      FULL     A        3 of 3    a1                 200
+  APP      LAG      A        3 of 3    a2                 450
+  APP      UNSET    A        3 of 3    a2                 0
+  APP      WATCHED  A        3 of 3    a3                 60
+  APP      WORK     A        1 of 1    a3                 150
+  epoch 3: 6 streams, 11 replicas reported, 5 not reported. No report from a1.
 ";
     assert_eq!(section(&survey), wanted);
     let rows: Vec<usize> =
@@ -56,11 +56,11 @@ fn a_stream_with_a_silent_replica_comes_first() {
     let survey = surveyed(&bundle("server_lost"));
     let wanted = "\
 Streams in epoch 3, 2026-11-21 09:41:58.103
-  2 streams, 3 replicas reported, 1 silent.
-  account  stream  cluster  replicas  leader  silent  last seq
-  APP      ORDERS  A        2 of 3    a1      a3      20
-  APP      EVENTS  A        1 of 1    a2              0
-  epoch 2: 2 streams, 3 replicas reported, 1 silent. Silent: a3.
+  2 streams, 3 replicas reported, 1 not reported.
+  account  stream  cluster  replicas  leader  no report  last seq
+  APP      ORDERS  A        2 of 3    a1      a3         20
+  APP      EVENTS  A        1 of 1    a2                 0
+  epoch 2: 2 streams, 3 replicas reported, 1 not reported. No report from a3.
 ";
     assert_eq!(section(&survey), wanted);
 }
@@ -77,7 +77,7 @@ fn only_the_first_of_many_streams_are_shown() {
         archive.add_stream("APP", ("A", "a2"), &more);
     }
     let text = section(&surveyed(&held(archive.pack())));
-    assert!(text.contains("  32 streams, 34 replicas reported, 0 silent.\n"), "{text}");
+    assert!(text.contains("  32 streams, 34 replicas reported, 0 not reported.\n"), "{text}");
     assert!(text.contains("  … and 12 more in the JSON output\n"), "{text}");
     assert_eq!(text.lines().count(), 1 + 1 + 1 + 20 + 1, "{text}");
 }
@@ -110,7 +110,7 @@ fn an_ambiguous_stream_is_reported_as_a_problem() {
     let text = text::survey(&survey, false);
     assert!(
         text.contains(
-            "2 streams, 4 replicas reported, 0 silent, 1 report not assigned to a stream."
+            "2 streams, 4 replicas reported, 0 not reported, 1 report not assigned to a stream."
         ),
         "{text}"
     );

@@ -15,5 +15,6 @@ pub mod prometheus;
 mod row;
 pub mod sarif;
 mod subject;
+pub mod tables;
 pub mod text;
 mod value;

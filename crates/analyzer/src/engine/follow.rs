@@ -24,7 +24,7 @@ use super::unknowns::Unknowns;
 use super::{EngineError, overview, pool};
 use crate::pace::Pace;
 use crate::report::{
-    BlindSpot, EpochRow, Finding, Headline, Problem, Report, Story, SystemReport, fingerprint,
+    BlindSpot, EpochRow, Finding, Headline, Overview, Problem, Report, Story, SystemReport, fingerprint,
     rfc3339,
 };
 use crate::verdict::EpochContext;
@@ -160,6 +160,9 @@ impl<'a> Follower<'a> {
             services: Vec::new(),
             pauses: Vec::new(),
             coverage: Vec::new(),
+            overview: Overview::default(),
+            topology: None,
+            tables: None,
         };
         let caveat = Caveat::of(&system, &self.timeline.fold.presences, 0).sentences(&[]);
         system.headline = Headline { says: caveat.clone(), caveat, ..Headline::default() };

@@ -15,7 +15,8 @@ use super::overview::{self, Caveat, Unread};
 use super::range::Range;
 use super::unknowns::MAX_SUBJECTS;
 use crate::report::{
-    CoverageRow, EpochRow, Exception, Finding, Headline, Story, Subject, SystemReport, Unseen,
+    CoverageRow, EpochRow, Exception, Finding, Headline, Overview, Story, Subject, SystemReport,
+    Unseen,
 };
 use crate::verdict::UNKNOWN;
 
@@ -57,6 +58,9 @@ impl Fold<'_> {
             events: Vec::new(),
             coverage,
             epochs,
+            overview: Overview::default(),
+            topology: None,
+            tables: None,
         };
         // Freeing these takes a while.
         let rest = (self.numbers, self.intervals, self.unknowns);

@@ -20,7 +20,10 @@ mod sentence;
 mod severity;
 mod story;
 mod subject;
+mod system;
+mod table;
 mod unproven;
+mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -50,7 +53,15 @@ pub use sentence::{Piece, Sentence};
 pub use severity::Severity;
 pub use story::{Good, Step, Story};
 pub use subject::Subject;
+pub use system::{
+    Link, LinkKind, Overview, Topology, TopologyCluster, TopologyLeaf, TopologyServer,
+};
+pub use table::{Flag, Rest, RowGroup, Table, TableRow, Tables};
 pub use unproven::Unproven;
+pub use values::{
+    AccountValues, ConnectionValues, ConsumerValues, Replica, ServerValues, ServiceValues,
+    StreamValues, Usage,
+};
 
 pub use intake::{FileState, Outcome};
 
@@ -241,6 +252,14 @@ pub struct SystemReport {
     pub pauses: Vec<Pause>,
     /// Requests to each endpoint, and how they went.
     pub coverage: Vec<CoverageRow>,
+    /// What the system consists of.
+    pub overview: Overview,
+    /// Its clusters, leaf nodes and links. Only in a report with figures.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub topology: Option<Topology>,
+    /// Its servers, streams and other parts, ranked. Only in a report with figures.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tables: Option<Tables>,
 }
 
 /// One epoch of a system.

@@ -16,5 +16,6 @@ mod row;
 pub mod sarif;
 mod step;
 mod subject;
+pub mod tables;
 pub mod text;
 mod value;

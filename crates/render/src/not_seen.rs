@@ -6,9 +6,6 @@
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Headline, Report, SystemReport};
 
-/// How the headline of a system begins if it is an all-clear.
-const ALL_CLEAR: &str = "Nothing wrong";
-
 /// One line for each system in which findings may be missing: its label, its headline and what was
 /// not seen. The lines are safe to show.
 pub fn lines(report: &Report) -> impl Iterator<Item = String> {
@@ -26,10 +23,11 @@ pub(crate) fn of(headline: &Headline) -> Option<String> {
     let missing: Vec<String> = headline.not_seen.iter().map(ToString::to_string).collect();
     let missing = (!missing.is_empty()).then(|| format!("Not seen: {}", missing.join("; ")));
     let parts: Vec<String> = bad_news(headline).into_iter().chain(missing).collect();
-    Some(if parts.is_empty() { "Something was not seen".to_owned() } else { parts.join(" ") })
+    Some(if parts.is_empty() { headline.judged.to_string() } else { parts.join(" ") })
 }
 
 /// What the headline says, unless it is an all-clear: what is missing must not stand behind one.
 fn bad_news(headline: &Headline) -> Option<String> {
-    Some(headline.says.to_string()).filter(|says| !says.is_empty() && !says.starts_with(ALL_CLEAR))
+    Some(headline.says.to_string())
+        .filter(|says| !says.is_empty() && !says.starts_with(Headline::ALL_CLEAR))
 }

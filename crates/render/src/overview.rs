@@ -1,7 +1,9 @@
-//! What the outputs for people say of several systems at once.
+//! Words of the overview that several formats share.
 
-use nats_hindsight_analyzer::report::SystemReport;
-use nats_hindsight_analyzer::words::count;
+use std::net::IpAddr;
+
+use nats_hindsight_analyzer::report::{Line, Moment, Sentence, SystemReport};
+use nats_hindsight_analyzer::words::{capital, count, is_unknown, minute_beside, time_range};
 
 /// How many systems there are, and how many of them have a caveat.
 pub(crate) fn systems(systems: &[&SystemReport]) -> String {
@@ -10,4 +12,41 @@ pub(crate) fn systems(systems: &[&SystemReport]) -> String {
         0 => all,
         partial => format!("{all}, {partial} not fully checked"),
     }
+}
+
+/// The label of a system and the time that was recorded: `prod, 21 Nov 2026, 12:20:55 to 12:22:31 UTC, 6 epochs`.
+/// A label that nobody chose, such as the address that an archive was gathered from, is left out.
+pub(crate) fn recorded(system: &SystemReport) -> String {
+    let label = system.system.as_str();
+    let is_default = ["saved", "localhost"].contains(&label) || label.parse::<IpAddr>().is_ok();
+    let label = if is_default { String::new() } else { format!("{label}, ") };
+    let text = match system.epochs.as_slice() {
+        [] => "no epoch".to_owned(),
+        [only] => time_range(&only.time, &only.time),
+        all @ [first, .., last] => {
+            format!("{}, {} epochs", time_range(&first.time, &last.time), all.len())
+        }
+    };
+    if is_default { capital(&text) } else { label + &text }
+}
+
+/// When the findings of a row happened, last ended, were last seen, or last began if they are open. It is empty if
+/// the recording has only one moment.
+pub(crate) fn when(line: &Line, system: &SystemReport) -> String {
+    let at = |moment: &Moment| minute_beside(&moment.time, system.end());
+    if is_unknown(&line.since.time) || system.epochs.len() == 1 {
+        return if line.until.is_some() { "over" } else { "" }.to_owned();
+    }
+    let earlier = if line.last_good.is_none() { "at or before " } else { "" };
+    match (&line.until, &line.last_seen) {
+        _ if line.momentary => format!("by {}", at(&line.since)),
+        (Some(until), _) => format!("until {}", at(until)),
+        (None, Some(seen)) => format!("last seen at {}", at(seen)),
+        (None, None) => format!("since {earlier}{}", at(&line.since)),
+    }
+}
+
+/// A clause as a whole sentence.
+pub(crate) fn whole(clause: &Sentence) -> Sentence {
+    clause.capitalized().text(if clause.to_string().ends_with('.') { "" } else { "." })
 }

@@ -3,7 +3,7 @@
 use anstyle::{AnsiColor, Style};
 
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::Severity;
+use nats_hindsight_analyzer::report::{Invocation, Severity};
 
 /// Columns of a line.
 pub(super) const COLUMNS: usize = 80;
@@ -117,6 +117,31 @@ impl Canvas {
             let label = plain::pad(if i == 0 { label } else { "" }, LABEL);
             self.line(indent, &[(Tone::Faint, &label), (Tone::Plain, line)]);
         }
+    }
+
+    /// A command, with its account at the right or above it. It is never cut or wrapped, so that it can be copied.
+    pub(super) fn command(&mut self, indent: usize, run: &Invocation) {
+        if run.command.is_empty() {
+            return;
+        }
+        let line = plain::shown(&run.line());
+        let notes =
+            run.run_in().into_iter().chain(run.changes.then(|| "changes the system".to_owned()));
+        let note = plain::shown(&notes.collect::<Vec<_>>().join(", "));
+        let note = if note.is_empty() { note } else { format!("({note})") };
+        let used = indent + plain::width(&line) + plain::width(&note);
+        let space =
+            self.columns.checked_sub(used).filter(|space| *space > 0 && !note.is_empty());
+        if space.is_none() {
+            self.wrapped(indent, Tone::Faint, &note);
+        }
+        self.out.extend(std::iter::repeat_n(' ', indent));
+        self.push(Tone::Strong, &line);
+        if let Some(space) = space {
+            self.out.extend(std::iter::repeat_n(' ', space));
+            self.push(Tone::Faint, &note);
+        }
+        self.out.push('\n');
     }
 
     fn push(&mut self, tone: Tone, safe: &str) {

@@ -11,6 +11,7 @@ mod matrix;
 mod not_known;
 mod overview;
 mod problems;
+mod story;
 mod streams;
 mod survey;
 mod table;
@@ -18,7 +19,7 @@ mod timeline;
 
 use std::collections::BTreeMap;
 
-pub use overview::overview;
+pub use overview::{first_screen, overview};
 pub use survey::survey;
 
 use crate::subject;

@@ -1,21 +1,21 @@
-//! The first screen: what is wrong, since when, how sure, what to do first, and what was not seen.
+//! The first screen: the story, and one row for each finding.
 
 use super::canvas::{COLUMNS, Canvas, Tone, wrap};
-use super::{files, head, problems};
+use super::{files, head, problems, story};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{
-    Event, EventRow, Headline, Line, Mark, Report, Severity, SystemReport, Unproven,
+    Event, EventRow, Line, Mark, Report, Severity, SystemReport,
 };
-use nats_hindsight_analyzer::words::{count, is_unknown, minute_beside, severities, time_range};
+use nats_hindsight_analyzer::words::severities;
 
 /// Lines of a screen. Rows of findings that do not fit are counted.
 const LINES: usize = 40;
+/// Fewest rows that are shown.
+const LEAST: usize = 3;
 /// Most rows that are only worth knowing.
 const INFOS: usize = 6;
 /// Most rows below the cause of an event.
 const EFFECTS: usize = 6;
-/// Most rows of what is not proven.
-const UNPROVEN: usize = 3;
 /// Most systems listed. Further ones are counted.
 const SYSTEMS: usize = 30;
 /// With more systems than this, each has one line.
@@ -45,60 +45,25 @@ pub fn overview(report: &Report, style: bool, columns: usize) -> String {
     canvas.into_text() + &problems
 }
 
+/// The first screen of one system as plain text.
+pub fn first_screen(report: &Report, system: &SystemReport) -> String {
+    let mut canvas = Canvas::new(false);
+    draw_system(&mut canvas, report, system, LINES);
+    canvas.into_text()
+}
+
 fn draw_system(canvas: &mut Canvas, report: &Report, system: &SystemReport, room: usize) {
-    let headline = &system.headline;
-    let tone = headline.severity.filter(|_| headline.open).map_or(Tone::Strong, Tone::Of);
-    canvas.wrapped(0, tone, &headline.says.to_string());
-    if !headline.also.is_empty() {
-        canvas.paragraph(0, &headline.also.to_string());
-    }
-    canvas.blank();
-    for (label, text) in
-        rows(headline).into_iter().chain(unproven(system)).chain(file_counts(report))
-    {
-        canvas.labelled(0, label, &text);
-    }
+    story::draw(canvas, system);
     let footer = wrap(&footer(report, system), canvas.columns());
     if !system.events.is_empty() {
         canvas.blank();
-        // An empty line stands above the footer.
-        draw_events(canvas, report, system, room.saturating_sub(footer.len() + 1));
+        // The legend and an empty line stand above the footer.
+        draw_events(canvas, report, system, room.saturating_sub(footer.len() + 2));
     }
     canvas.blank();
     for line in footer {
         canvas.line(0, &[(Tone::Plain, &line)]);
     }
-}
-
-/// The rows below the headline, each with its label.
-fn rows(headline: &Headline) -> Vec<(&'static str, String)> {
-    let not_seen: Vec<String> = headline.not_seen.iter().map(ToString::to_string).collect();
-    let not_seen = ("not seen", not_seen.join(". "));
-    let Some(sure) = &headline.sure else {
-        let (looked, judged) = (headline.looked_at.to_string(), headline.judged.to_string());
-        let step = ("do first", headline.first_step.to_string());
-        let rows = [("looked", looked), ("judged", judged), step, not_seen];
-        return rows.into_iter().filter(|(_, text)| !text.is_empty()).collect();
-    };
-    let level = sure.level.replace('_', " ");
-    vec![
-        ("since", headline.since.to_string()),
-        ("sure", format!("{level}: {}", sure.because)),
-        ("do first", headline.first_step.to_string()),
-        not_seen,
-    ]
-}
-
-/// What is not proven, as far as the headline does not name it.
-fn unproven(system: &SystemReport) -> impl Iterator<Item = (&'static str, String)> {
-    let is_told = |one: &&Unproven| {
-        system.headline.first_step == one.proof && system.unproven.first() == Some(one)
-    };
-    let others: Vec<&Unproven> = system.unproven.iter().filter(|one| !is_told(one)).collect();
-    let more =
-        (others.len() > UNPROVEN).then(|| format!("and {} more: --full", others.len() - UNPROVEN));
-    let rows = others.into_iter().take(UNPROVEN).map(|one| one.says.to_string()).chain(more);
-    rows.enumerate().map(|(at, text)| (if at == 0 { "unproven" } else { "" }, text))
 }
 
 fn file_counts(report: &Report) -> Option<(&'static str, String)> {
@@ -107,17 +72,11 @@ fn file_counts(report: &Report) -> Option<(&'static str, String)> {
 }
 
 fn footer(report: &Report, system: &SystemReport) -> String {
-    let text = match (system.epochs.first(), system.epochs.last()) {
-        (Some(first), Some(last)) => {
-            let epochs = count(system.epochs.len(), "epoch", "epochs");
-            format!("{}, {epochs}", time_range(&first.time, &last.time))
-        }
-        _ => "no epoch".to_owned(),
-    };
-    let text = format!("{}, {text}.", plain::cut(&system.system, 40));
+    let files = crate::files::counts(&report.inputs).map(|counts| format!(" Files: {counts}."));
+    let text = format!("{}.{}", crate::overview::recorded(system), files.unwrap_or_default());
     let Some(event) = system.events.first() else { return text };
     let id: String = event.root.chars().take(report.id_length()).collect();
-    format!("{text} One in full: --finding {id}. All: --full.")
+    format!("{text} Details: --finding {id}, or --full.")
 }
 
 /// A row of the overview.
@@ -130,10 +89,11 @@ struct Row<'a> {
 }
 
 impl<'a> Row<'a> {
-    fn of(EventRow { ids, line, is_effect }: EventRow<'a>, end: &str) -> Self {
+    fn of(EventRow { ids, line, is_effect }: EventRow<'a>, system: &SystemReport) -> Self {
         let times = if line.times > 1 { format!(" ×{}", line.times) } else { String::new() };
         let id = ids.first().map_or("", String::as_str);
-        Self { id, line, is_effect, says: format!("{}{times}", line.says), when: when(line, end) }
+        let when = crate::overview::when(line, system).replace("at or before ", "≤");
+        Self { id, line, is_effect, says: format!("{}{times}", line.says), when }
     }
 }
 
@@ -164,28 +124,51 @@ impl Widths {
 
 /// Draws rows as long as the page has no more than so many lines, and counts the others.
 fn draw_events(canvas: &mut Canvas, report: &Report, system: &SystemReport, lines: usize) {
-    let end = system.epochs.last().map_or("", |epoch| epoch.time.as_str());
     let rows = system.events.iter().flat_map(Event::each_row);
-    let rows: Vec<Row<'_>> = rows.map(|row| Row::of(row, end)).collect();
+    let rows: Vec<Row<'_>> = rows.map(|row| Row::of(row, system)).collect();
     let widths = Widths::of(&rows, report.id_length(), system.epochs.len(), canvas.columns());
     let mut left = Vec::new();
     let (mut infos, mut effects, mut is_full) = (0, 0, false);
+    let mut drawn = Vec::new();
     for row in &rows {
         let severity = row.line.severity;
         infos += usize::from(severity == Severity::Info);
         effects = if row.is_effect { effects + 1 } else { 0 };
         let says = wrap(&row.says, widths.says.saturating_sub(row.indent()));
-        // One line is for the number of those that are left out.
-        is_full |= canvas.lines() + says.len() >= lines;
+        // One line is for the number of those that are left out. A long story does not crowd out all rows.
+        is_full |= canvas.lines() + says.len() >= lines && drawn.len() >= LEAST;
         if is_full || effects > EFFECTS || (severity == Severity::Info && infos > INFOS) {
             left.push(severity);
         } else {
             row.draw(canvas, &widths, &says);
+            drawn.push(row);
         }
     }
     if !left.is_empty() {
         canvas.paragraph(0, &format!("… and {} more: --full", severities(&left)));
     }
+    canvas.wrapped(0, Tone::Faint, &legend(&drawn, &widths));
+}
+
+/// What the signs in these rows mean.
+fn legend(rows: &[&Row<'_>], widths: &Widths) -> String {
+    let marks: String = rows.iter().map(|row| timeline(&row.line.marks, widths.marks)).collect();
+    let has = |sign: char| {
+        marks.contains(sign) || rows.iter().any(|row| letter(row.line.severity) == sign)
+    };
+    let signs = [
+        (has('C'), "C critical"),
+        (has('W'), "W warning"),
+        (has('i'), "i info"),
+        (has('.'), ". ok"),
+        (has('?'), "? unknown"),
+        (rows.iter().any(|row| row.is_effect), "└ effect"),
+        (rows.iter().any(|row| row.when.contains('≤')), "≤ or earlier"),
+        (rows.iter().any(|row| row.line.times > 1), "× times"),
+    ];
+    let used: Vec<&str> =
+        signs.iter().filter(|(is_used, _)| *is_used).map(|(_, sign)| *sign).collect();
+    used.join(", ")
 }
 
 impl Row<'_> {
@@ -218,21 +201,6 @@ impl Row<'_> {
             canvas.line(widths.id + " W  ".len() + self.indent(), &[(Tone::Plain, further)]);
         }
     }
-}
-
-/// When it last ended, was last seen, or last began if it is open.
-fn when(line: &Line, end: &str) -> String {
-    if is_unknown(&line.since.time) {
-        return if line.until.is_some() { "over" } else { "" }.to_owned();
-    }
-    if let Some(until) = &line.until {
-        return format!("until {}", minute_beside(&until.time, end));
-    }
-    if let Some(seen) = &line.last_seen {
-        return format!("last seen at {}", minute_beside(&seen.time, end));
-    }
-    let earlier = if line.last_good.is_none() { "≤" } else { "" };
-    format!("since {earlier}{}", minute_beside(&line.since.time, end))
 }
 
 const fn letter(severity: Severity) -> char {

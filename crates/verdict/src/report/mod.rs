@@ -243,6 +243,13 @@ pub struct SystemReport {
     pub coverage: Vec<CoverageRow>,
 }
 
+impl SystemReport {
+    /// The time of the last epoch; empty if there is none.
+    pub fn end(&self) -> &str {
+        self.epochs.last().map_or("", |epoch| epoch.time.as_str())
+    }
+}
+
 /// One epoch of a system.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct EpochRow {

@@ -13,13 +13,12 @@ use super::severity::Severity;
 /// What to know first about a system.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Headline {
-    /// The first line: the worst that is open, or else the worst that is over, together with what
-    /// `caveat` says.
+    /// The first line: the cause of the worst event and then its effects, together with what `caveat` says.
     pub says: Sentence,
     /// Known servers that are missing at the end, and large parts of the system that could not be
     /// checked. Empty if there are none: only then is a report without findings an all-clear.
     pub caveat: Sentence,
-    /// What else is open.
+    /// The next event, and how many more there are.
     pub also: Sentence,
     /// Severity of what it says; null if nothing is wrong.
     pub severity: Option<Severity>,
@@ -32,7 +31,7 @@ pub struct Headline {
     /// The first step.
     #[serde(rename = "do")]
     pub first_step: Sentence,
-    /// What the recording does not show, one sentence each.
+    /// What the recording does not show and could change the answer, one sentence each.
     pub not_seen: Vec<Sentence>,
     /// Whether all epochs are complete, no judgement is missing, and there is no `caveat` and no `range`.
     /// Only then nothing wrong is good news.
@@ -41,6 +40,11 @@ pub struct Headline {
     pub looked_at: Sentence,
     /// How much was judged.
     pub judged: Sentence,
+}
+
+impl Headline {
+    /// How `says` begins if it is an all-clear.
+    pub const ALL_CLEAR: &'static str = "No problems found";
 }
 
 /// Findings with one cause. Read events in their order, and the lines of an event in theirs.

@@ -25,7 +25,7 @@ pub struct Story {
     pub notes: Vec<Sentence>,
     /// The replies that the event rests on, such as `varz and jsz of a3`.
     pub sources: Sentence,
-    /// What to do, in order: at most three steps, whose commands only read.
+    /// What to do, in order: at most three steps. The command of the first only reads.
     pub steps: Vec<Step>,
 }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_model::order::IntoMap as _;
 
+use super::caveat::SERVER_LOST;
 use crate::registry::Rules;
 use crate::report::{Finding, Subject};
 
@@ -24,12 +25,14 @@ pub(super) fn link(findings: &mut [Finding]) {
         .map(|finding| {
             let find =
                 |code: &str, subject| at_that_time(findings, &places, finding, (code, subject));
+            let earlier =
+                |code, subject| find(code, subject).filter(|at| !is_later(&findings[*at], finding));
             let own = |code: &&str| find(code, &finding.subject);
             let mut told = told_by.get(finding.code).copied().unwrap_or_default().iter();
             // The milder finding may outlast the severe one, and then it has to be seen.
             let outlasts = |at: &usize| findings[*at].last_seen.epoch >= finding.last_seen.epoch;
             let mut same = finding.claim.told_by().iter().filter_map(own);
-            (causes(finding, find), told.find_map(own).or_else(|| same.find(outlasts)))
+            (causes(finding, earlier), told.find_map(own).or_else(|| same.find(outlasts)))
         })
         .collect();
     let ids: Vec<String> = findings.iter().map(|finding| finding.id.clone()).collect();
@@ -75,6 +78,22 @@ fn at_that_time(
     let overlapping =
         candidates.filter(|(_, other)| other.id != finding.id && overlap(finding, other));
     overlapping.max_by_key(|(_, other)| other.opened.moment.epoch).map(|(at, _)| at)
+}
+
+/// Whether a supposed cause was still good when its effect had begun.
+fn is_later(cause: &Finding, effect: &Finding) -> bool {
+    cause.opened.last_good.as_ref().is_some_and(|good| good.epoch >= effect.opened.moment.epoch)
+}
+
+/// The servers without a reply that the peers in a Raft group do not hear at the end, as `silent` in the details of
+/// a finding lists them. A single archive has no finding about such a server, because it never showed that it was there.
+pub(super) fn offline_servers(finding: &Finding) -> impl Iterator<Item = &Subject> {
+    let silent = finding.details["silent"].as_array().filter(|_| finding.is_current());
+    let is_silent = move |server: &&Subject| {
+        silent.into_iter().flatten().any(|one| one["server"] == server.short_name())
+    };
+    let lost = finding.claim.causes().iter().filter(|(code, _)| *code == SERVER_LOST);
+    lost.map(|(_, server)| server).filter(is_silent)
 }
 
 /// Whether the brackets of two findings overlap.

@@ -9,7 +9,7 @@ use smol_str::SmolStr;
 
 use super::unread::Unread;
 use crate::engine::roll::{Absence, Absent, Lack, Presence};
-use crate::report::{EpochRow, Finding, Sentence, Subject, SystemReport};
+use crate::report::{EpochRow, Finding, Invocation, Sentence, Step, Subject, SystemReport};
 use crate::words::{between, count};
 
 /// The check that reports a server that does not answer.
@@ -43,10 +43,15 @@ impl Caveat {
         Self { unread: unread.clone(), judged, ..self }
     }
 
-    /// Whether servers are missing that may be down. One that nobody asked is only not included.
-    pub(super) fn misses_servers(&self) -> bool {
-        let Presence { absent, ports, .. } = &self.presence;
-        !ports.is_empty() || absent.iter().any(|server| server.absence != Absence::NotIncluded)
+    /// Whether a server is missing and may be down. One that nobody asked is only not included.
+    pub(super) fn misses(&self, server: &Subject) -> bool {
+        let mut absent = self.presence.absent.iter();
+        absent.any(|one| one.absence != Absence::NotIncluded && is(server, one))
+    }
+
+    /// Whether a finding says that a server is missing at the end.
+    pub(super) fn is_loss(finding: &Finding) -> bool {
+        finding.code == SERVER_LOST && finding.is_current()
     }
 
     /// Whether a finding is about one of the servers that hang, and so says what the caveat says.
@@ -56,12 +61,10 @@ impl Caveat {
             && self.presence.absent.iter().filter(is_hung).any(|one| is_about(finding, one))
     }
 
-    /// The caveat in whole sentences, without the servers that the findings in `said` are about.
-    pub(crate) fn sentences(&self, said: &[&Finding]) -> Sentence {
+    /// The caveat in whole sentences, without the servers in `said`.
+    pub(crate) fn sentences(&self, said: &[&Subject]) -> Sentence {
         let Presence { absent, unnamed, clusters, ports, lacks, .. } = &self.presence;
-        let is_said = |server: &Absent| {
-            said.iter().any(|finding| finding.is_current() && is_about(finding, server))
-        };
+        let is_said = |server: &Absent| said.iter().any(|subject| is(subject, server));
         let mut groups: BTreeMap<Absence, Vec<&str>> = BTreeMap::new();
         for server in absent.iter().filter(|server| !is_said(server)) {
             groups.entry(server.absence).or_default().push(&server.seat);
@@ -91,21 +94,34 @@ impl Caveat {
     }
 
     /// What to do to get the rest.
-    pub(super) fn first_step(&self) -> Sentence {
+    pub(super) fn first_step(&self) -> Option<Step> {
         let asked = self.presence.absent.iter().filter(|server| server.absence < Absence::Unusable);
         let names: Vec<&SmolStr> =
             asked.map(|server| &server.seat).chain(&self.presence.ports).collect();
-        if names.is_empty() && self.unread.troubles().is_some() {
-            "follow up on what the input reports".into()
-        } else if names.is_empty() && self.unread.files().is_some() {
-            "ask for the files that were not read whole; `hindsight inspect` lists them".into()
+        let words = |line: &str| line.split(' ').map(str::to_owned).collect();
+        let in_system = |line| Invocation {
+            command: words(line),
+            system_account: true,
+            ..Invocation::default()
+        };
+        let (says, run) = if !names.is_empty() {
+            let says = Sentence::from("check the process and the log of ").then(&list(&names));
+            (says, in_system("nats server list"))
+        } else if self.unread.troubles().is_some() {
+            ("follow up on the errors that the input reports".into(), Invocation::default())
+        } else if self.unread.files().is_some() {
+            let says =
+                "send the files that could not be read again; `hindsight inspect` lists them";
+            (says.into(), Invocation::default())
         } else if self.presence.is_full() {
-            Sentence::default()
-        } else if names.is_empty() {
-            "record the rest; `hindsight inspect` shows what is missing and how to get it".into()
+            return None;
         } else {
-            Sentence::from("check the process and the log of ").then(&list(&names))
-        }
+            (
+                "gather an archive of the whole system, and analyze that".into(),
+                in_system("nats audit gather"),
+            )
+        };
+        Some(Step { says, run, finding: None })
     }
 
     /// How many of the known servers answered, if some did not.
@@ -149,10 +165,7 @@ impl Caveat {
             Lack::Jsz(names) => not_checked("JetStream was", names, "JSZ is missing"),
             Lack::Streams(names) => not_checked("Streams were", names, "no JSZ lists them"),
             Lack::OtherStreams => "Other streams were not checked: no JSZ lists them all".into(),
-            Lack::Verdicts { missing, all } => {
-                format!("Most checks had too little data: {missing} of {all} verdicts are missing")
-                    .into()
-            }
+            Lack::Verdicts { .. } => "Most checks had too little data".into(),
         })
     }
 }

@@ -1,88 +1,146 @@
 //! Puts findings with one cause into one event, and findings that read alike into one row.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::order::{IntoMap as _, Order as _};
 
+use super::causes::offline_servers;
 use super::names::Names;
 use super::rows::{Alike, Row, Series, series};
 use crate::report::{Event, Finding, Line, Severity};
 
+/// More rows than this that differ only in their times and details are one row.
+const APART: usize = 3;
+
+/// Checks outside the `OPT_` family whose findings at `info` are advice on the design of a system.
+const ADVICE: [&str; 6] =
+    ["ACCOUNTS_004", "ACCOUNTS_005", "HINT_002", "HINT_011", "META_007", "SERVER_017"];
+
+/// The rows of one event.
+#[derive(Default)]
+struct Rows<'a> {
+    causes: BTreeMap<Alike<'a>, Row<'a>>,
+    effects: BTreeMap<Alike<'a>, Row<'a>>,
+}
+
 /// All events, the worst first. Findings that another one reports already are in none.
 pub(super) fn events(findings: &[Finding], names: &Names) -> Vec<Event> {
     let series = series(findings);
-    let (alone, with_effects): (Vec<_>, Vec<_>) =
-        by_cause(&series).into_iter().partition(|(_, effects)| effects.is_empty());
-    let alone = Row::fold(alone.into_iter().map(|(root, _)| root).collect());
-    let alone = alone.into_iter().map(|root| event(&root, Vec::new(), names));
-    let with_effects = with_effects.into_iter().map(|(root, effects)| event(&root, effects, names));
-    let mut events: Vec<Event> = alone.chain(with_effects).collect();
+    let (alone, joined): (Vec<_>, Vec<_>) = by_cause(&series)
+        .into_iter()
+        .partition(|rows| rows.causes.len() == 1 && rows.effects.is_empty());
+    let alone = alone.into_iter().flat_map(|rows| rows.causes.into_values());
+    let alone = Row::fold(alone.collect(), APART).into_iter().map(|row| (vec![row], Vec::new()));
+    let joined = joined.into_iter().map(|Rows { causes, effects }| {
+        (
+            Row::fold(causes.into_values().collect(), 1),
+            Row::fold(effects.into_values().collect(), APART),
+        )
+    });
+    let mut events: Vec<Event> =
+        alone.chain(joined).filter_map(|(causes, effects)| event(causes, effects, names)).collect();
     events.order_by(|a, b| order(a).cmp(&order(b)));
     events
 }
 
-/// Rows that explain themselves, each with the rows that it explains.
-fn by_cause<'a>(series: &'a [Series<'a>]) -> Vec<(Row<'a>, Vec<Row<'a>>)> {
+/// The series of each event. Causes share an event if they read alike, if they share the blame for an effect, or
+/// if they miss the same server.
+fn by_cause<'a>(series: &'a [Series<'a>]) -> Vec<Rows<'a>> {
     let by_id: BTreeMap<&str, usize> = series
         .iter()
         .enumerate()
         .flat_map(|(at, series)| series.0.iter().map(move |finding| (finding.id.as_str(), at)))
         .into_map();
-    let mut roots: BTreeMap<Alike<'_>, Row<'_>> = BTreeMap::new();
-    let mut effects: BTreeMap<Alike<'_>, BTreeMap<Alike<'_>, Row<'_>>> = BTreeMap::new();
+    let causes: Vec<Vec<usize>> = series.iter().map(|one| causes(one, &by_id)).collect();
+    let mut groups = Groups((0..series.len()).collect());
+    let (mut alike, mut missing) = (BTreeMap::new(), BTreeMap::new());
+    let is_cause: Vec<bool> = (0..series.len()).map(|at| is_root(at, &causes)).collect();
     for (at, one) in series.iter().enumerate() {
-        let root = root(at, series, &by_id);
-        let rows =
-            if root == at { &mut roots } else { effects.entry(series[root].alike()).or_default() };
+        if !is_cause[at] {
+            causes[at].iter().for_each(|cause| groups.join(at, *cause));
+            continue;
+        }
+        groups.join(at, *alike.entry(one.alike()).or_insert(at));
+        for server in offline_servers(one.last()) {
+            groups.join(at, *missing.entry(server).or_insert(at));
+        }
+    }
+    let mut events: BTreeMap<usize, Rows<'_>> = BTreeMap::new();
+    for (at, one) in series.iter().enumerate() {
+        let rows = events.entry(groups.of(at)).or_default();
+        let rows = if is_cause[at] { &mut rows.causes } else { &mut rows.effects };
         rows.entry(one.alike()).or_default().add(one);
     }
-    let with_effects = |(alike, row)| {
-        let effects = effects.remove(&alike).unwrap_or_default();
-        (row, effects.into_values().collect())
-    };
-    roots.into_iter().map(with_effects).collect()
+    events.into_values().collect()
 }
 
-/// The series that explains this one in the end. Of series that explain each other, the first one counts.
-fn root(of: usize, series: &[Series<'_>], by_id: &BTreeMap<&str, usize>) -> usize {
-    let cause = |at: usize| {
-        let mut causes = series[at].0.iter().rev().filter_map(|f| f.explained_by.as_deref());
-        causes.find_map(|id| by_id.get(id)).copied()
+/// The series that explain the last finding of this one that has any cause.
+fn causes(series: &Series<'_>, by_id: &BTreeMap<&str, usize>) -> Vec<usize> {
+    let of = |finding: &&Finding| -> Vec<usize> {
+        let ids = finding.explained_by.iter().chain(&finding.also_explained_by);
+        ids.filter_map(|id| by_id.get(id.as_str()).copied()).collect()
     };
-    let mut path = vec![of];
+    series.0.iter().rev().map(of).find(|all| !all.is_empty()).unwrap_or_default()
+}
+
+/// Whether nothing explains a series. Of series that explain each other, the first one counts as the cause.
+fn is_root(of: usize, causes: &[Vec<usize>]) -> bool {
+    let mut seen = BTreeSet::new();
     let mut at = of;
-    while let Some(next) = cause(at) {
-        if let Some(circle) = path.iter().position(|before| *before == next) {
-            return path[circle..].iter().copied().min().unwrap_or(at);
-        }
-        path.push(next);
-        at = next;
+    while let Some(next) = causes[at].first().filter(|_| seen.insert(at)) {
+        at = *next;
     }
-    at
+    at == of && seen.first().is_none_or(|first| *first == of)
 }
 
-fn event(root: &Row<'_>, effects: Vec<Row<'_>>, names: &Names) -> Event {
-    let mut effects = Row::fold(effects);
+/// Disjoint sets: for each series, another one of its event.
+struct Groups(Vec<usize>);
+
+impl Groups {
+    fn of(&mut self, mut at: usize) -> usize {
+        while self.0[at] != at {
+            self.0[at] = self.0[self.0[at]];
+            at = self.0[at];
+        }
+        at
+    }
+
+    fn join(&mut self, a: usize, b: usize) {
+        let (a, b) = (self.of(a), self.of(b));
+        self.0[a.max(b)] = a.min(b);
+    }
+}
+
+fn event<'a>(mut causes: Vec<Row<'a>>, mut effects: Vec<Row<'a>>, names: &Names) -> Option<Event> {
+    causes.order_by_key(Row::order);
     effects.order_by_key(Row::order);
-    let rows = || std::iter::once(root).chain(&effects);
-    Event {
-        root: root.last().id.clone(),
+    let rows = || causes.iter().chain(&effects);
+    Some(Event {
+        root: rows().next()?.last().id.clone(),
         rows: rows().map(Row::ids).collect(),
         lines: rows().map(|row| row.line(names)).collect(),
-        causes: 1,
-    }
+        causes: causes.len().max(1),
+    })
 }
 
-/// The worst first; among equals what is open, then what began last. Advice comes after all else.
+/// The worst first; among equals what lasts, what had the most effects, and then what began last. Advice comes after
+/// all else.
 fn order(event: &Event) -> impl Ord + '_ {
-    let worst = event.lines.iter().map(|line| (line.severity, line.open)).max();
+    let serious = event.lines.iter().filter(|line| line.severity > Severity::Info).count();
     let newest = event.lines.iter().map(|line| line.since.epoch).max();
     let advice = event.lines.iter().all(is_advice);
-    (advice, Reverse(worst), Reverse(newest), &event.root)
+    (advice, Reverse(weight(event)), Reverse(serious), Reverse(newest), &event.root)
 }
 
-/// Whether a finding only says what could be better. The codes of these checks begin alike.
+/// The worst severity of an event, and whether something that severe may still last.
+pub(super) fn weight(event: &Event) -> (Severity, bool) {
+    let all = event.lines.iter().map(|line| (line.severity, line.open && !line.momentary));
+    all.max().unwrap_or((Severity::Info, false))
+}
+
+/// Whether a finding only says what could be better.
 pub(super) fn is_advice(line: &Line) -> bool {
-    line.code.starts_with("OPT_") && line.severity == Severity::Info
+    line.severity == Severity::Info
+        && (line.code.starts_with("OPT_") || ADVICE.contains(&line.code))
 }

@@ -1,17 +1,30 @@
-//! Makes the overview of a system: sentences, causes, events and the headline.
+//! Makes the overview of a system.
+//!
+//! | module | does |
+//! |---|---|
+//! | `says`, `steps`, `names` | put the claim of each finding into words and commands |
+//! | `causes`, `events`, `rows` | link findings to their causes, and group them into events |
+//! | `told`, `since` | make the clauses and the times of an event |
+//! | `story`, `plan`, `good` | tell the worst event with its steps, or what looks good |
+//! | `headline`, `caveat`, `unread`, `not_seen`, `range`, `totals` | say what to know first, and what the input lacks |
 
 mod causes;
 mod caveat;
 mod events;
+mod good;
 mod headline;
 mod histories;
 mod names;
 mod not_seen;
+mod plan;
 mod range;
 mod rows;
 mod says;
 mod since;
 mod steps;
+mod story;
+mod told;
+mod totals;
 mod unread;
 
 pub(super) use caveat::Caveat;
@@ -19,14 +32,19 @@ pub(super) use histories::{Histories, Joins};
 pub(super) use names::Names;
 pub(super) use unread::Unread;
 
+use told::Told;
+
 use crate::report::{Finding, SystemReport};
 
 /// Completes a report whose findings and unknowns are final, and whose subjects have their names.
 pub(super) fn complete(report: &mut SystemReport, caveat: &Caveat) {
-    let end = report.epochs.last().map_or("", |epoch| epoch.time.as_str());
-    let names = explain(&mut report.findings, end);
+    let end = report.end().to_owned();
+    let names = explain(&mut report.findings, &end);
     report.events = events::events(&report.findings, &names);
-    report.headline = headline::headline(report, caveat);
+    let events = Told::all(report, &names, &|server| caveat.misses(server));
+    let story = story::story(report, &events, caveat);
+    let headline = headline::headline(report, &events, &story, caveat);
+    (report.story, report.headline) = (story, headline);
     range::limit_headline(report);
 }
 

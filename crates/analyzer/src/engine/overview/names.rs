@@ -53,7 +53,12 @@ impl Names {
                 None => kinds.push(vec![subject]),
             }
         }
-        let add = |all: Sentence, kind: &Vec<_>| all.then(&self.of_kind(kind, with_kind));
+        // Lists within a list are hard to read, so long ones are counted.
+        let is_long = kinds.len() > 1 && seen.len() > NAMES;
+        let add = |all: Sentence, kind: &Vec<&Subject>| match kind.as_slice() {
+            [first, _, ..] if is_long => all.text(&format!("{} {}s", kind.len(), first.kind())),
+            _ => all.then(&self.of_kind(kind, with_kind)),
+        };
         Sentence::default().list(&kinds, kinds.len(), add)
     }
 
@@ -109,6 +114,16 @@ impl Names {
             all.text(before).text(kind).name(name)
         });
         if named.is_empty() { named } else { named.text(")") }
+    }
+}
+
+/// The place of a subject in a list: the greater whole comes first.
+pub(super) const fn rank(subject: &Subject) -> u8 {
+    match subject {
+        Subject::MetaGroup { .. } | Subject::Cluster { .. } | Subject::Gateway { .. } => 0,
+        Subject::Stream { .. } | Subject::Service { .. } => 1,
+        Subject::Server { .. } | Subject::LeafNode { .. } => 2,
+        Subject::Consumer { .. } | Subject::Account { .. } | Subject::User { .. } => 3,
     }
 }
 

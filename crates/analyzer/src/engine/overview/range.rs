@@ -1,6 +1,6 @@
 //! A report on a time range says so, because it leaves out the findings of all other epochs.
 
-use crate::report::{Headline, Sentence, SystemReport};
+use crate::report::{Headline, Sentence, Story, SystemReport};
 use crate::words::{count, second_beside};
 
 pub(super) fn limit_headline(report: &mut SystemReport) {
@@ -13,6 +13,7 @@ pub(super) fn limit_headline(report: &mut SystemReport) {
         let headline = std::mem::take(&mut report.headline);
         report.headline =
             Headline { caveat: says.clone(), says, not_seen, complete: false, ..headline };
+        report.story = Story::default();
         return;
     };
     let end = time(report.epochs.len().saturating_sub(1));
@@ -21,7 +22,7 @@ pub(super) fn limit_headline(report: &mut SystemReport) {
     let shown: usize = runs.iter().map(|[first, last]| last - first + 1).sum();
     let headline = &mut report.headline;
     if headline.severity.is_none() && headline.caveat.is_empty() {
-        headline.says = format!("Nothing wrong {when}, in what could be judged.").into();
+        headline.says = format!("{} {when}.", Headline::ALL_CLEAR).into();
     }
     headline.not_seen.insert(0, format!("the report covers only {shown} of {all}, {when}").into());
     headline.complete = false;

@@ -5,12 +5,9 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_model::order::Order as _;
 
-use super::names::Names;
+use super::names::{Names, rank};
 use super::says::{sentence, together};
 use crate::report::{Finding, Line, Mark, Sentence, Severity, Subject, VerdictRun};
-
-/// More rows than this that differ only in their times and details are one row.
-const APART: usize = 3;
 
 /// The findings of one check about one subject, in the order in which they began.
 pub(super) struct Series<'a>(pub(super) Vec<&'a Finding>);
@@ -32,7 +29,7 @@ pub(super) fn series(findings: &[Finding]) -> Vec<Series<'_>> {
 }
 
 impl<'a> Series<'a> {
-    fn last(&self) -> &'a Finding {
+    pub(super) fn last(&self) -> &'a Finding {
         // A series has at least one finding.
         self.0[self.0.len() - 1]
     }
@@ -51,7 +48,7 @@ impl<'a> Series<'a> {
     pub(super) fn alike(&self) -> Alike<'a> {
         let last = self.last();
         let any = Sentence::from("…");
-        let words = sentence(&last.claim, &any, false, last.closed.is_some());
+        let words = sentence(&last.claim, &any, true, last.closed.is_some());
         let end = |finding: &Finding| finding.closed.as_ref().map(|closed| closed.moment.epoch);
         let times = self.0.iter().map(|finding| (finding.opened.moment.epoch, end(finding)));
         (last.code, words.to_string(), self.severity(), times.collect(), &last.verdicts)
@@ -98,8 +95,8 @@ impl<'a> Row<'a> {
         }
     }
 
-    /// Makes one row of many that differ only in their times and details.
-    pub(super) fn fold(rows: Vec<Self>) -> Vec<Self> {
+    /// Makes one row of those that differ only in their times and details, if there are more than `apart`.
+    pub(super) fn fold(rows: Vec<Self>, apart: usize) -> Vec<Self> {
         let mut groups: BTreeMap<_, Vec<Self>> = BTreeMap::new();
         for row in rows {
             let (first, last) = (row.histories[0], row.last());
@@ -113,7 +110,7 @@ impl<'a> Row<'a> {
             groups.entry(key).or_default().push(row);
         }
         let fold = |rows: Vec<Self>| {
-            if rows.len() <= APART {
+            if rows.len() <= apart {
                 return rows;
             }
             let mut all = Self::default();
@@ -121,6 +118,7 @@ impl<'a> Row<'a> {
                 all.series.extend(row.series);
                 all.histories.extend(row.histories);
             }
+            all.series.order_by_key(|series| &series.last().subject);
             vec![all]
         };
         groups.into_values().flat_map(fold).collect()
@@ -132,11 +130,18 @@ impl<'a> Row<'a> {
         self.series[0].last()
     }
 
-    /// The worst first; among equals what is open, then what began last.
+    /// The worst first; among equals what is open, then what is about the greater whole, then what began last.
     pub(super) fn order(&self) -> impl Ord + use<'a> {
         let (first, last) = (self.histories[0], self.last());
         let newest = Reverse(last.opened.moment.epoch);
-        (Reverse(first.severity()), last.closed.is_some(), newest, last.code, first.words())
+        (
+            Reverse(first.severity()),
+            last.closed.is_some(),
+            rank(&last.subject),
+            newest,
+            last.code,
+            first.words(),
+        )
     }
 
     pub(super) fn ids(&self) -> Vec<String> {

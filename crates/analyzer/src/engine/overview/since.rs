@@ -1,79 +1,118 @@
-//! When the findings of the headline began, and what is known of their end.
+//! When an event began, and what is known of its end.
 
+use super::caveat::joined;
 use super::names::Names;
+use super::told::{Told, lasts};
 use crate::report::{Finding, Sentence, Subject};
 use crate::words::{is_unknown, second_beside};
 
 /// Most times that are named; further findings are counted.
 const TIMES: usize = 2;
 
-/// `findings` are all open or all over, and `end` is the time of the last epoch. Only a finding of
-/// that epoch is still so at the end.
-pub(super) fn since(findings: &[&Finding], end: &str) -> Sentence {
+/// When an event began and ended. `end` is the time of the last epoch.
+pub(super) fn since(event: &Told<'_>, end: &str) -> Sentence {
     if is_unknown(end) {
         return "unknown: the input does not say when it was made".into();
     }
-    let ending = |finding: &Finding| ending(finding, end);
-    let is_mixed = findings
-        .windows(2)
-        .any(|pair| pair[0].closed.is_none() && ending(pair[0]) != ending(pair[1]));
-    let mut brackets: Vec<(String, Vec<&Subject>)> = Vec::new();
-    for finding in findings {
-        let bracket = match (is_mixed, finding.is_current()) {
-            (false, _) => began(finding, end),
-            (true, true) => {
-                format!("{}, still so at {}", began(finding, end), second_beside(end, end))
-            }
-            (true, false) => format!("{}, {}", began(finding, end), ending(finding)),
-        };
-        match brackets.iter_mut().find(|(known, _)| *known == bracket) {
-            Some((_, subjects)) => subjects.push(&finding.subject),
-            None => brackets.push((bracket, vec![&finding.subject])),
+    let began = began(&event.origin(), event.names, end);
+    match End::of(event, end) {
+        End { lasts: lasting, .. } if !lasting.is_empty() => {
+            began.text(&format!("; still so at the end, {}", second_beside(end, end)))
         }
-    }
-    let began = listed(&brackets);
-    // With a single epoch there is no later time at which it could still be so.
-    let is_single = |finding: &&Finding| {
-        finding.opened.last_good.is_none() && finding.opened.moment.time == end
-    };
-    let last =
-        findings.iter().max_by_key(|finding| finding.closed.as_ref().map(|end| end.moment.epoch));
-    match last {
-        _ if findings.iter().all(is_single) => began,
-        Some(last) if !is_mixed => began.text("; ").text(&ending(last)),
+        End { unseen, .. } if !unseen.is_empty() => began.text("; ").text(&last_seen(&unseen, end)),
+        End { over, .. } if !over.is_empty() => began.text("; ").text(&over_by(&over, end)),
         _ => began,
     }
 }
 
-/// The first few brackets, each with its subjects if there are several.
-fn listed(brackets: &[(String, Vec<&Subject>)]) -> Sentence {
+/// The times between which findings began, each with its subjects if they differ.
+pub(super) fn began(findings: &[&Finding], names: &Names, end: &str) -> Sentence {
+    let mut findings = findings.to_vec();
+    findings.sort_by_key(|finding| finding.opened.moment.epoch);
+    let mut brackets: Vec<(String, Vec<&Subject>)> = Vec::new();
+    for finding in findings {
+        let first = second_beside(&finding.opened.moment.time, end);
+        let bracket = match &finding.opened.last_good {
+            Some(good) => format!("between {} and {first}", second_beside(&good.time, end)),
+            None => format!("at or before {first}"),
+        };
+        match brackets.iter_mut().rfind(|(known, _)| *known == bracket) {
+            Some((_, subjects)) => subjects.push(&finding.subject),
+            None => brackets.push((bracket, vec![&finding.subject])),
+        }
+    }
+    if let [(only, _)] = brackets.as_slice() {
+        return only.as_str().into();
+    }
     let mut listed = Sentence::default();
     for (at, (bracket, subjects)) in brackets.iter().take(TIMES).enumerate() {
-        listed = listed.text(if at == 0 { "" } else { "; " });
-        if brackets.len() > 1 {
-            listed = listed.then(&Names::default().of(subjects)).text(": ");
-        }
-        listed = listed.text(bracket);
+        listed = listed.text(if at == 0 { "" } else { ", and " }).text(bracket);
+        listed = listed.text(" for ").then(&names.of(subjects));
     }
     match brackets.iter().skip(TIMES).map(|(_, subjects)| subjects.len()).sum() {
         0_usize => listed,
-        more => listed.text(&format!("; {more} more at other times")),
+        more => listed.text(&format!(", and later for {more} more")),
     }
 }
 
-/// The times between which a finding began, beside the end of the recording.
-fn began(finding: &Finding, end: &str) -> String {
-    let first = second_beside(&finding.opened.moment.time, end);
-    match &finding.opened.last_good {
-        Some(good) => format!("between {} and {first}", second_beside(&good.time, end)),
-        None => format!("at or before {first}"),
+/// The state of an event in the last epoch, in whole sentences. It is empty if there is nothing to add to how it began.
+pub(super) fn at_end(event: &Told<'_>, end: &str) -> Sentence {
+    let End { lasts: lasting, unseen, over } = End::of(event, end);
+    let is_mixed = [&lasting, &unseen, &over].iter().filter(|part| !part.is_empty()).count() > 1;
+    let part = |findings: &[&Finding], words: String| {
+        let subjects: Vec<&Subject> = findings.iter().map(|finding| &finding.subject).collect();
+        match findings {
+            [] => Sentence::default(),
+            _ if is_mixed => {
+                Sentence::from("For ").then(&event.names.of(&subjects)).text(", it ").text(&words)
+            }
+            _ => Sentence::from("It ").text(&words),
+        }
+    };
+    let now = second_beside(end, end);
+    let parts = [
+        part(&lasting, format!("was still the case at {now}, when the recording ends.")),
+        part(&over, format!("was {}.", over_by(&over, end))),
+        part(
+            &unseen,
+            format!("was {}, and the state at {now} is not known.", last_seen(&unseen, end)),
+        ),
+    ];
+    parts.iter().fold(Sentence::default(), joined)
+}
+
+/// The findings of an event that have a duration, by what the last epoch shows of them.
+struct End<'a> {
+    lasts: Vec<&'a Finding>,
+    unseen: Vec<&'a Finding>,
+    over: Vec<&'a Finding>,
+}
+
+impl<'a> End<'a> {
+    fn of(event: &Told<'a>, end: &str) -> Self {
+        // With a single epoch there is no later time at which it could still be so.
+        let is_single = |finding: &Finding| {
+            finding.opened.last_good.is_none() && finding.opened.moment.time == end
+        };
+        let timed =
+            event.findings().filter(|it| !it.momentary && !is_single(it) && !is_unknown(end));
+        let (open, mut over): (Vec<_>, Vec<_>) =
+            timed.partition(|finding| finding.closed.is_none());
+        let still: std::collections::BTreeSet<&Subject> =
+            open.iter().map(|it| &it.subject).collect();
+        over.retain(|finding| !still.contains(&finding.subject));
+        let (lasts, unseen) = open.into_iter().partition(|finding| lasts(finding));
+        Self { lasts, unseen, over }
     }
 }
 
-fn ending(finding: &Finding, end: &str) -> String {
-    match &finding.closed {
-        Some(closed) => format!("over by {}", second_beside(&closed.moment.time, end)),
-        None if finding.is_current() => format!("still so at the end, {}", second_beside(end, end)),
-        None => format!("last seen at {}", second_beside(&finding.last_seen.time, end)),
-    }
+fn over_by(findings: &[&Finding], end: &str) -> String {
+    let ends = findings.iter().filter_map(|finding| finding.closed.as_ref());
+    let last = ends.map(|closed| closed.moment.time.as_str()).max().unwrap_or(end);
+    format!("over by {}", second_beside(last, end))
+}
+
+fn last_seen(findings: &[&Finding], end: &str) -> String {
+    let last = findings.iter().map(|finding| finding.last_seen.time.as_str()).max().unwrap_or(end);
+    format!("last seen at {}", second_beside(last, end))
 }

@@ -11,27 +11,29 @@ pub(super) fn complete(finding: &mut Finding, named: &Sentence, end: &str) {
     let rest = advice.iter().skip(1).map(command);
     let mut commands: Vec<Invocation> =
         std::iter::once(first).chain(rest).map(Option::unwrap_or_default).collect();
-    finding.steps = of(finding, named, end);
+    finding.steps = of(finding, named, &when(&[finding], end));
     commands.truncate(finding.steps.len());
     finding.commands = commands;
 }
 
-/// The steps of a finding, said of its own subject or of several with the same claim.
-pub(super) fn of(finding: &Finding, named: &Sentence, end: &str) -> Vec<Sentence> {
-    let when = when(finding, end);
+/// The steps of a finding, said of its own subject or of several with the same claim. `when` ends those that need a
+/// time.
+pub(super) fn of(finding: &Finding, named: &Sentence, when: &str) -> Vec<Sentence> {
     if finding.closed.is_some() && !finding.momentary {
         let find = finding.claim.afterwards_about(named);
-        return vec![find.unwrap_or_else(|| read_logs(&finding.subject, named)).text(&when)];
+        return vec![find.unwrap_or_else(|| read_logs(&finding.subject, named)).text(when)];
     }
-    let step = |step: &Advice| step.about(named).text(if step.has_time { &when } else { "" });
+    let step = |step: &Advice| step.about(named).text(if step.has_time { when } else { "" });
     finding.claim.advice().iter().map(step).collect()
 }
 
-/// The time in which a finding began, to end a sentence with.
-fn when(finding: &Finding, end: &str) -> String {
-    let first = &finding.opened.moment.time;
+/// The time in which findings began, to end a sentence with.
+pub(super) fn when(findings: &[&Finding], end: &str) -> String {
+    let opened = || findings.iter().map(|finding| &finding.opened);
+    let first = opened().map(|opened| opened.moment.time.as_str()).max().unwrap_or(end);
     let to = second_beside(first, end);
-    match &finding.opened.last_good {
+    let goods = opened().map(|opened| opened.last_good.as_ref());
+    match goods.min_by_key(|good| good.map(|good| good.epoch)).flatten() {
         _ if is_unknown(first) => String::new(),
         Some(good) if !is_unknown(&good.time) => {
             format!(" from {} to {to} UTC", second_beside(&good.time, end))
@@ -53,7 +55,7 @@ fn read_logs(subject: &Subject, named: &Sentence) -> Sentence {
 }
 
 /// The command that shows the state of a subject, for a first step that has none of its own.
-fn look_at(subject: &Subject) -> Option<Invocation> {
+pub(super) fn look_at(subject: &Subject) -> Option<Invocation> {
     let template = match subject {
         Subject::Cluster { .. } => "nats server list",
         Subject::Server { .. } => "nats server info {server}",

@@ -1,0 +1,109 @@
+//! The steps of the story. The first is about the event of the headline, and its command only reads.
+
+use super::caveat::Caveat;
+use super::says::subjects;
+use super::steps;
+use super::told::{Clause, Told, lasts};
+use crate::report::{Finding, Invocation, Piece, Sentence, Severity, Step, SystemReport};
+
+/// Most steps.
+const STEPS: usize = 3;
+
+/// `events` are in the order of the report.
+pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat) -> Vec<Step> {
+    let end = report.end();
+    let serious = events.iter().take_while(|event| event.severity > Severity::Info).count();
+    let (serious, mild) = events.split_at(serious);
+    let mut all: Vec<Step> = Vec::new();
+    if let Some((lead, rest)) = serious.split_first() {
+        let (urgent, over): (Vec<_>, Vec<_>) = rest.iter().partition(|event| event.is_urgent());
+        all.extend(first_steps(lead, end));
+        all.extend(urgent.into_iter().take(STEPS).filter_map(|event| named_step(event, end)));
+        all.extend(further_steps(lead, end));
+        all.extend(over.into_iter().take(STEPS).filter_map(|event| named_step(event, end)));
+    }
+    let is_urgent = serious.first().is_some_and(|lead| lead.open);
+    if !is_urgent {
+        all.extend(report.unproven.iter().take(STEPS).map(|one| Step {
+            says: one.proof.clone(),
+            run: one.subjects.first().and_then(steps::look_at).unwrap_or_default(),
+            finding: None,
+        }));
+        all.extend(caveat.first_step());
+    }
+    if serious.is_empty() {
+        let open = mild.iter().filter(|event| event.findings().any(lasts));
+        all.extend(open.take(STEPS).filter_map(|event| named_step(event, end)));
+    }
+    let mut steps: Vec<Step> = Vec::new();
+    for step in all {
+        if steps.len() < STEPS && !steps.iter().any(|known| known.says == step.says) {
+            steps.push(step);
+        }
+    }
+    steps
+}
+
+/// A cause that lasts is the one thing to mend. Once it is over, what it left behind comes first, and then the
+/// search for the reason.
+fn first_steps(event: &Told<'_>, end: &str) -> Vec<Step> {
+    let lasting = |clauses: &[Clause<'_>]| -> Vec<Step> {
+        let steps = clauses.iter().filter_map(|clause| step(event, &those(clause, lasts), 0, end));
+        steps.collect()
+    };
+    let causes = lasting(&event.causes);
+    if !causes.is_empty() {
+        return causes;
+    }
+    let is_unseen = |finding: &Finding| finding.closed.is_none() && !finding.is_current();
+    let unseen: Vec<&Finding> = event.findings().filter(|finding| is_unseen(finding)).collect();
+    let left = lasting(&event.effects).into_iter().next().or_else(|| look_again(event, &unseen));
+    let over = event.causes.iter().map(|clause| those(clause, |finding| !is_unseen(finding)));
+    left.into_iter().chain(over.filter_map(|findings| step(event, &findings, 0, end))).collect()
+}
+
+/// The later steps of what lasts. They may change the system.
+fn further_steps(event: &Told<'_>, end: &str) -> Vec<Step> {
+    let lasting = event.clauses().map(|clause| those(clause, lasts));
+    lasting.filter_map(|findings| step(event, &findings, 1, end)).take(1).collect()
+}
+
+/// The first step of another event than that of the headline. It has to say what it is about.
+fn named_step(event: &Told<'_>, end: &str) -> Option<Step> {
+    let step = first_steps(event, end).into_iter().next()?;
+    let finding = event.findings().find(|finding| step.finding.as_ref() == Some(&finding.id))?;
+    if step.says.pieces().iter().any(|piece| matches!(piece, Piece::Name(_))) {
+        return Some(step);
+    }
+    let about = Sentence::from("for ").then(&event.names.with_kind(&[&finding.subject]));
+    Some(Step { says: about.text(", ").then(&step.says), ..step })
+}
+
+fn those<'a>(clause: &Clause<'a>, are: impl Fn(&Finding) -> bool) -> Vec<&'a Finding> {
+    clause.findings.iter().copied().filter(|finding| are(finding)).collect()
+}
+
+/// A step of findings with the same claim. It is said of all whose step reads like that of the first.
+fn step(event: &Told<'_>, findings: &[&Finding], at: usize, end: &str) -> Option<Step> {
+    let first = findings.first()?;
+    let words =
+        |finding: &Finding| steps::of(finding, &Sentence::default(), "").into_iter().nth(at);
+    let own = words(first)?;
+    let is_alike = |finding: &&Finding| words(finding).as_ref() == Some(&own);
+    let alike: Vec<&Finding> = findings.iter().copied().filter(is_alike).collect();
+    let named = event.names.of(&subjects(&alike));
+    let says = steps::of(first, &named, &steps::when(&alike, end)).into_iter().nth(at)?;
+    Some(Step { says, run: command(first, at), finding: Some(first.id.clone()) })
+}
+
+fn look_again(event: &Told<'_>, unseen: &[&Finding]) -> Option<Step> {
+    let first = unseen.first()?;
+    let says = Sentence::from("check whether ")
+        .then(&event.names.with_kind(&subjects(unseen)))
+        .text(" recovered, which the end of the recording does not show");
+    Some(Step { says, run: command(first, 0), finding: Some(first.id.clone()) })
+}
+
+fn command(finding: &Finding, at: usize) -> Invocation {
+    finding.commands.get(at).cloned().unwrap_or_default()
+}

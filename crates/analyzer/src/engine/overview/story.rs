@@ -1,0 +1,107 @@
+//! The story of the worst event: cause, effect, state at the end, and how certain that is. Every sentence is made
+//! from what checks claim and from the links between their findings.
+
+use std::collections::BTreeSet;
+
+use super::caveat::{Caveat, joined};
+use super::told::{Clause, Told};
+use super::{good, headline, plan, since};
+use crate::report::{Sentence, Severity, Story, SystemReport};
+use crate::words::{count, is_unknown};
+
+/// Most causes, and most effects, that get a sentence.
+const CLAUSES: usize = 3;
+/// Most further events that get a sentence.
+const OTHERS: usize = 2;
+/// Most endpoints and servers that are named as the source.
+const SOURCES: usize = 3;
+
+/// `events` are in the order of the report.
+pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat) -> Story {
+    let steps = plan::steps(report, events, caveat);
+    let is_healthy = events.iter().all(|event| event.severity == Severity::Info)
+        && report.unproven.is_empty()
+        && caveat.sentences(&[]).is_empty();
+    let good = if is_healthy { good::good(report) } else { Vec::new() };
+    let story = Story { good, steps, ..Story::default() };
+    let Some((lead, rest)) = events.split_first().filter(|(lead, _)| !lead.is_advice) else {
+        return story;
+    };
+    Story {
+        cause: cause(lead, report),
+        effect: sentences(&lead.effects),
+        also: also(rest),
+        at_end: since::at_end(lead, report.end()),
+        doubt: doubt(lead),
+        sources: sources(lead),
+        ..story
+    }
+}
+
+fn cause(lead: &Told<'_>, report: &SystemReport) -> Sentence {
+    let what = match lead.offline_clause() {
+        Some(offline) => offline.text("."),
+        None => sentences(&lead.causes),
+    };
+    if report.epochs.len() == 1 || is_unknown(report.end()) {
+        return what;
+    }
+    let origin = lead.origin();
+    let verb = if origin.iter().all(|finding| finding.momentary) { "happened" } else { "began" };
+    let earlier = origin.iter().map(|finding| finding.flaps).max().unwrap_or(0);
+    let when = since::began(&origin, lead.names, report.end());
+    let when = match earlier {
+        0 => Sentence::from(format!("This {verb} ")).then(&when),
+        _ => Sentence::from(format!("This occurred {} times, and last {verb} ", earlier + 1))
+            .then(&when),
+    };
+    joined(what, &when.text("."))
+}
+
+/// One sentence for each of the first clauses. The findings of the others are counted.
+fn sentences(clauses: &[Clause<'_>]) -> Sentence {
+    let told = clauses.iter().take(CLAUSES).map(|clause| clause.long().capitalized().text("."));
+    let told = told.fold(Sentence::default(), |all, next| joined(all, &next));
+    match clauses.iter().skip(CLAUSES).map(|clause| clause.findings.len()).sum() {
+        0 => told,
+        more => {
+            let more = count(more, "more finding is", "more findings are");
+            joined(told, &format!("{more} listed below.").into())
+        }
+    }
+}
+
+fn also(events: &[Told<'_>]) -> Sentence {
+    let serious = events.iter().filter(|event| event.severity > Severity::Info);
+    let told = serious.take(OTHERS).map(|event| event.sentence().capitalized().text("."));
+    told.fold(Sentence::default(), |all, next| joined(all, &next))
+}
+
+fn doubt(lead: &Told<'_>) -> Sentence {
+    if !lead.offline.is_empty() {
+        let names = lead.names.of(&lead.offline);
+        return Sentence::from("The input has no reply from ")
+            .then(&names)
+            .text(", so a stop or a crash cannot be told from a network partition.");
+    }
+    match headline::sure(lead) {
+        Some(sure) if sure.level == "concluded" => {
+            format!("This is inferred: {}.", sure.because).into()
+        }
+        Some(sure) if sure.level == "in_part" => {
+            format!("Not certain, because {}.", sure.because).into()
+        }
+        _ => Sentence::default(),
+    }
+}
+
+/// `varz and jsz of a1 and a3`.
+fn sources(lead: &Told<'_>) -> Sentence {
+    let facts = || lead.findings().flat_map(|finding| &finding.evidence);
+    let endpoints: BTreeSet<String> = facts().map(|fact| fact.endpoint.to_lowercase()).collect();
+    let sources = facts().map(|fact| fact.source.as_str()).filter(|source| !source.is_empty());
+    let sources: Vec<&str> = sources.collect::<BTreeSet<_>>().into_iter().collect();
+    let endpoints: Vec<String> = endpoints.into_iter().collect();
+    let list = Sentence::default().list(&endpoints, SOURCES, |all, endpoint| all.text(endpoint));
+    if sources.is_empty() { list } else { list.text(" of ").names(&sources, SOURCES) }
+}

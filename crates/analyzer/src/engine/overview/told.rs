@@ -1,0 +1,191 @@
+//! An event as it is told: its causes and effects, each as a clause about findings that say the same.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use nats_hindsight_model::order::Order as _;
+
+use super::causes::offline_servers;
+use super::events::{is_advice, weight};
+use super::names::{Names, rank};
+use super::says::{common_detail, subjects};
+use crate::plain::width;
+use crate::report::{Event, Finding, Sentence, Severity, Subject, SystemReport};
+
+/// Columns up to which the sentence of an event gains a further clause or a detail.
+const COLUMNS: usize = 110;
+
+/// Findings that say the same of their subjects.
+pub(super) struct Clause<'a> {
+    /// At least one.
+    pub(super) findings: Vec<&'a Finding>,
+    pub(super) severity: Severity,
+    names: &'a Names,
+}
+
+impl<'a> Clause<'a> {
+    pub(super) fn first(&self) -> &'a Finding {
+        self.findings[0]
+    }
+
+    pub(super) fn named(&self) -> Sentence {
+        self.names.with_kind(&subjects(&self.findings))
+    }
+
+    /// The present tense needs the last epoch to show it of all subjects.
+    fn is_over(&self) -> bool {
+        !self.findings.iter().all(|finding| finding.is_current())
+    }
+
+    /// The clause without its detail. What the meta group shares with streams or consumers is true of JetStream.
+    pub(super) fn short(&self) -> Sentence {
+        let is_meta = |finding: &&Finding| matches!(finding.subject, Subject::MetaGroup { .. });
+        let claim = &self.first().claim;
+        if self.findings.iter().any(is_meta) && !self.findings.iter().all(is_meta) {
+            return claim.short(&"JetStream".into(), false, self.is_over());
+        }
+        claim.short(&self.named(), self.findings.len() > 1, self.is_over())
+    }
+
+    /// The clause with all its subjects, and with the detail if they share it.
+    pub(super) fn long(&self) -> Sentence {
+        let named = self.named();
+        let short = self.first().claim.short(&named, self.findings.len() > 1, self.is_over());
+        match common_detail(&self.findings, &named) {
+            Some(detail) => short.text(": ").then(&detail),
+            None => short,
+        }
+    }
+}
+
+/// An event.
+pub(super) struct Told<'a> {
+    /// Servers that its findings miss, if no finding is about these servers themselves. They are the cause then.
+    pub(super) offline: Vec<&'a Subject>,
+    /// Empty only if `offline` is not.
+    pub(super) causes: Vec<Clause<'a>>,
+    /// The worst first.
+    pub(super) effects: Vec<Clause<'a>>,
+    pub(super) severity: Severity,
+    /// Whether something that severe may still last.
+    pub(super) open: bool,
+    pub(super) is_advice: bool,
+    pub(super) names: &'a Names,
+}
+
+impl<'a> Told<'a> {
+    /// All events of a report, in its order. `is_missed` says whether a server is known to be missing at the end.
+    pub(super) fn all(
+        report: &'a SystemReport,
+        names: &'a Names,
+        is_missed: &dyn Fn(&Subject) -> bool,
+    ) -> Vec<Self> {
+        let by_id: BTreeMap<&str, &Finding> =
+            report.findings.iter().map(|finding| (finding.id.as_str(), finding)).collect();
+        report.events.iter().map(|event| Self::of(event, &by_id, names, is_missed)).collect()
+    }
+
+    fn of(
+        event: &'a Event,
+        by_id: &BTreeMap<&str, &'a Finding>,
+        names: &'a Names,
+        is_missed: &dyn Fn(&Subject) -> bool,
+    ) -> Self {
+        let (severity, open) = weight(event);
+        // A row has all findings of its subjects, the newest first. That one counts.
+        let mut seen = BTreeSet::new();
+        let (mut causes, mut effects) = (Vec::new(), Vec::new());
+        for row in event.each_row() {
+            let findings = row.ids.iter().filter_map(|id| by_id.get(id.as_str()).copied());
+            let newest = findings.filter(|finding| seen.insert((finding.code, &finding.subject)));
+            let newest = newest.map(|finding| (row.line.severity, finding));
+            if !row.is_effect {
+                causes.extend(newest);
+            } else if row.line.severity > Severity::Info || severity == Severity::Info {
+                effects.extend(newest);
+            }
+        }
+        // One stream that misses a replica does not show that its server is offline. The meta group does.
+        let offline = causes.iter().flat_map(|(_, finding)| {
+            let is_meta = matches!(finding.subject, Subject::MetaGroup { .. });
+            offline_servers(finding).filter(move |server| is_meta || is_missed(server))
+        });
+        let offline: Vec<&Subject> = offline.collect::<BTreeSet<_>>().into_iter().collect();
+        if !offline.is_empty() {
+            effects.append(&mut causes);
+        }
+        let is_advice = event.lines.iter().all(is_advice);
+        let [causes, effects] = [causes, effects].map(|findings| clauses(findings, names));
+        Self { offline, causes, effects, severity, open, is_advice, names }
+    }
+
+    pub(super) fn clauses(&self) -> impl Iterator<Item = &Clause<'a>> {
+        self.causes.iter().chain(&self.effects)
+    }
+
+    pub(super) fn findings(&self) -> impl Iterator<Item = &'a Finding> {
+        self.clauses().flat_map(|clause| clause.findings.iter().copied())
+    }
+
+    /// The findings that it began with.
+    pub(super) fn origin(&self) -> Vec<&'a Finding> {
+        let clauses = if self.causes.is_empty() { &self.effects } else { &self.causes };
+        clauses.iter().flat_map(|clause| clause.findings.iter().copied()).collect()
+    }
+
+    /// Whether the last epoch shows something of it that lasts and is more than information.
+    pub(super) fn is_urgent(&self) -> bool {
+        self.findings().any(|finding| lasts(finding) && finding.severity > Severity::Info)
+    }
+
+    /// `a3 is offline`, if servers without a finding are the cause.
+    pub(super) fn offline_clause(&self) -> Option<Sentence> {
+        let verb = if self.offline.len() > 1 { " are offline" } else { " is offline" };
+        (!self.offline.is_empty()).then(|| self.names.of(&self.offline).text(verb))
+    }
+
+    /// Cause and effects in one sentence without its full stop: `a3 is down, so service billing is down`.
+    pub(super) fn sentence(&self) -> Sentence {
+        let fits = |sentence: &Sentence| width(&sentence.to_string()) <= COLUMNS;
+        let causes: Vec<Sentence> = self
+            .offline_clause()
+            .into_iter()
+            .chain(self.causes.iter().map(Clause::short))
+            .collect();
+        let cause = Sentence::default().list(&causes, 2, Sentence::then);
+        let Some((first, rest)) = self.effects.split_first() else {
+            let long = if let [only] = self.causes.as_slice() { Some(only.long()) } else { None };
+            return long.filter(fits).unwrap_or(cause);
+        };
+        let one = cause.text(", so ").then(&first.short());
+        let second = rest.first().filter(|second| second.severity == first.severity);
+        let two = second.map(|second| one.clone().text(" and ").then(&second.short()));
+        two.filter(fits).unwrap_or(one)
+    }
+}
+
+/// Whether the last epoch shows that a finding still lasts.
+pub(super) fn lasts(finding: &Finding) -> bool {
+    finding.is_current() && !finding.momentary
+}
+
+/// Findings with the same words, the worst first, and among equals those about the greater whole.
+fn clauses<'a>(mut findings: Vec<(Severity, &'a Finding)>, names: &'a Names) -> Vec<Clause<'a>> {
+    findings.sort_by_key(|(_, finding)| (rank(&finding.subject), &finding.subject));
+    let mut groups: BTreeMap<String, Clause<'_>> = BTreeMap::new();
+    for (severity, finding) in findings {
+        let words = finding.claim.short(&Sentence::default(), true, true).to_string();
+        let clause =
+            groups.entry(words).or_insert(Clause { findings: Vec::new(), severity, names });
+        clause.findings.push(finding);
+        clause.severity = clause.severity.max(severity);
+    }
+    let mut clauses: Vec<Clause<'_>> = groups.into_values().collect();
+    clauses.order_by_key(|clause| {
+        let first = clause.first();
+        let is_open = clause.findings.iter().any(|finding| finding.closed.is_none());
+        let began = first.opened.moment.epoch;
+        (Reverse((clause.severity, is_open)), rank(&first.subject), began, first.code, &first.id)
+    });
+    clauses
+}

@@ -14,7 +14,6 @@ pub mod page;
 pub mod prometheus;
 mod row;
 pub mod sarif;
-mod step;
 mod subject;
 pub mod tables;
 pub mod text;

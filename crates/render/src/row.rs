@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{step, subject};
+use super::subject;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{
     Event, EventRow, Finding, Invocation, Line, Moment, Report, Subject, SystemReport,
@@ -170,7 +170,8 @@ impl Row<'_> {
 
     /// The values of [`FIELDS`], safe to show.
     pub(super) fn values(&self) -> [String; FIELDS.len()] {
-        let (finding, run) = (self.finding, step::first_command(self.finding));
+        let finding = self.finding;
+        let run = finding.commands.first();
         let steps: Vec<String> = finding.steps.iter().map(ToString::to_string).collect();
         [
             self.system,

@@ -50,7 +50,7 @@ fn a_finding_has_the_terms_of_nats_and_a_command() {
     let text = printed("analyze stalled-consumer --finding OPT_SYS_003");
     assert!(text.starts_with("consumer JOBS > workers of account APP\n"), "{text}");
     assert!(text.contains("config.max_ack_pending 20"), "{text}");
-    let has_command = |line: &str| line.trim() == "nats consumer info JOBS workers";
+    let has_command = |line: &str| line.trim().starts_with("nats consumer info JOBS workers ");
     assert!(text.lines().any(has_command), "{text}");
     let csv = printed("analyze stalled-consumer --format csv");
     assert!(csv.contains(",\"nats consumer info JOBS workers\",\"account APP\"\r\n"), "{csv}");

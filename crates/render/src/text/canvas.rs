@@ -3,7 +3,7 @@
 use anstyle::{AnsiColor, Style};
 
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::Severity;
+use nats_hindsight_analyzer::report::{Invocation, Severity};
 
 /// Columns of a line.
 pub(super) const COLUMNS: usize = 80;
@@ -119,10 +119,30 @@ impl Canvas {
         }
     }
 
-    /// One line that is neither wrapped nor cut, so that it can be copied.
-    pub(super) fn unbroken(&mut self, indent: usize, tone: Tone, text: &str) {
+    /// A command, with its account at the right or above it. It is never cut or wrapped, so that it can be copied.
+    pub(super) fn command(&mut self, indent: usize, run: &Invocation) {
+        if run.command.is_empty() {
+            return;
+        }
+        let line = plain::shown(&run.line());
+        let notes =
+            run.run_in().into_iter().chain(run.changes.then(|| "changes the system".to_owned()));
+        let note = plain::shown(&notes.collect::<Vec<_>>().join(", "));
+        // Whoever copies the whole line must not hand a shell an account name with `$(…)` in it.
+        let is_inert = note.chars().all(|c| c.is_alphanumeric() || " ,._-".contains(c));
+        let note = if note.is_empty() { note } else { format!("({note})") };
+        let used = indent + plain::width(&line) + plain::width(&note);
+        let space =
+            self.columns.checked_sub(used).filter(|space| *space > 0 && is_inert && !note.is_empty());
+        if space.is_none() {
+            self.wrapped(indent, Tone::Faint, &note);
+        }
         self.out.extend(std::iter::repeat_n(' ', indent));
-        self.push(tone, &plain::shown(text));
+        self.push(Tone::Strong, &line);
+        if let Some(space) = space {
+            self.out.extend(std::iter::repeat_n(' ', space));
+            self.push(Tone::Faint, &note);
+        }
         self.out.push('\n');
     }
 
@@ -170,7 +190,8 @@ fn pieces(word: &str, columns: usize) -> Vec<String> {
     let mut pieces: Vec<String> = Vec::new();
     for c in word.chars().map(|c| plain::shown(c.encode_utf8(&mut [0; 4]))) {
         match pieces.last_mut() {
-            Some(last) if plain::width(last) + plain::width(&c) <= columns => last.push_str(&c),
+            // Combining marks have no width, so the length needs a limit of its own.
+            Some(last) if last.len() < columns * 16 && plain::width(last) + plain::width(&c) <= columns => last.push_str(&c),
             _ => pieces.push(c),
         }
     }

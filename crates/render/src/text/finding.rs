@@ -6,8 +6,8 @@ use super::canvas::{Canvas, INDENT, LABEL, Tone};
 use super::{details, timeline};
 use crate::subject::name_or_short_key;
 use crate::value::{label, recorded, scalar};
-use crate::{page, step};
-use nats_hindsight_analyzer::report::{Evidence, Finding, Gap, Severity, SystemReport};
+use crate::page;
+use nats_hindsight_analyzer::report::{Evidence, Finding, Gap, SystemReport};
 use nats_hindsight_analyzer::words::{
     at_least, at_most, began, between, clock, clock_beside, count, ended, epochs, is_unknown,
 };
@@ -219,14 +219,9 @@ fn fact_in_words(fact: &Evidence) -> String {
 fn steps(canvas: &mut Canvas, finding: &Finding) {
     for (at, step) in finding.steps.iter().enumerate() {
         let number = if finding.steps.len() > 1 { format!("{}. ", at + 1) } else { String::new() };
-        let run = finding.commands.get(at).filter(|run| !run.command.is_empty());
-        // Where to run it is not on the line of the command: a shell must never get an unquoted name.
-        let note = run.map(|run| step::note(run) + ":").unwrap_or_default();
-        let label = if at == 0 { "to do" } else { "" };
-        canvas.labelled(INDENT, label, &format!("{number}{step}{note}"));
-        if let Some(run) = run {
-            let tone = if run.changes { Tone::Of(Severity::Warning) } else { Tone::Strong };
-            canvas.unbroken(INDENT + LABEL + 2, tone, &run.line());
+        canvas.labelled(INDENT, if at == 0 { "to do" } else { "" }, &format!("{number}{step}"));
+        if let Some(run) = finding.commands.get(at) {
+            canvas.command(INDENT + LABEL + 2, run);
         }
     }
 }

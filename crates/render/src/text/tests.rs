@@ -376,7 +376,7 @@ fn a_command_stays_on_one_line_and_a_change_is_marked() {
     finding.commands = vec![Invocation::default(), remove.clone()];
     let text = render(&report, false);
     let wanted = format!(
-        "2. remove the peer (system account; this changes the system):\n{:16}{}\n",
+        "2. remove the peer\n{0:16}(system account, changes the system)\n{0:16}{1}\n",
         "",
         remove.line()
     );

@@ -49,6 +49,7 @@ fn story(text: &mut String, system: &SystemReport) {
     let cause = if story.effect.is_empty() { "Finding" } else { "Cause" };
     let parts = [
         (cause, &story.cause),
+        ("When", &story.began),
         ("Effect", &story.effect),
         ("Also", &story.also),
         ("At the end", &story.at_end),
@@ -118,7 +119,7 @@ fn findings(text: &mut String, system: &SystemReport) {
             text,
             "| {} | {branch}{says}{times} | {} | {} | {} |",
             line.severity.as_str(),
-            escaped(&when(line, system)),
+            escaped(&when(line, system, |time| time + " or earlier")),
             escaped(line.code),
             escaped(row.ids.first().map_or("", String::as_str)),
         );

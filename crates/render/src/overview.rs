@@ -31,18 +31,20 @@ pub(crate) fn recorded(system: &SystemReport) -> String {
 }
 
 /// When the findings of a row happened, last ended, were last seen, or last began if they are open. It is empty if
-/// the recording has only one moment.
-pub(crate) fn when(line: &Line, system: &SystemReport) -> String {
+/// the recording has only one moment. `or_earlier` marks a time before which they may have begun.
+pub(crate) fn when(line: &Line, system: &SystemReport, or_earlier: fn(String) -> String) -> String {
     let at = |moment: &Moment| minute_beside(&moment.time, system.end());
     if is_unknown(&line.since.time) || system.epochs.len() == 1 {
         return if line.until.is_some() { "over" } else { "" }.to_owned();
     }
-    let earlier = if line.last_good.is_none() { "at or before " } else { "" };
     match (&line.until, &line.last_seen) {
         _ if line.momentary => format!("by {}", at(&line.since)),
         (Some(until), _) => format!("until {}", at(until)),
         (None, Some(seen)) => format!("last seen at {}", at(seen)),
-        (None, None) => format!("since {earlier}{}", at(&line.since)),
+        (None, None) if line.last_good.is_none() => {
+            format!("since {}", or_earlier(at(&line.since)))
+        }
+        (None, None) => format!("since {}", at(&line.since)),
     }
 }
 

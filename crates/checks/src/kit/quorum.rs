@@ -186,15 +186,14 @@ fn offline<T: Grouped>(silent: &[Silent], seen: &Seen<'_, T>) -> Claim {
     let are_up = names.iter().all(|name| seen.attendance().answered(name));
     let (state, member) = (if are_up { "unresponsive" } else { "offline" }, T::MEMBER);
     let what = match names.len() {
-        1 => format!("an {state} {member} on "),
-        _ => format!("{state} {member}s on "),
+        1 => format!("an {state} {member}"),
+        _ => format!("{state} {member}s"),
     };
-    let step = bring_back(&names, seen.attendance());
-    let mut claim = Claim::new(Verb::HAVE, Phrase::from(what).names(&names), step)
+    let seen_ms = silent.iter().map(|one| one.for_ms).min().filter(|ms| *ms > 0);
+    let last_seen = seen_ms.map(|ms| format!(", last seen {} ago", duration_ms(ms)));
+    let claim = Claim::new(Verb::HAVE, what, bring_back(&names, seen.attendance()))
+        .detail(Phrase::from("on ").names(&names).text(&last_seen.unwrap_or_default()))
         .afterwards(find_cause(&names));
-    if let Some(ms) = silent.iter().map(|one| one.for_ms).min().filter(|ms| *ms > 0) {
-        claim = claim.detail(format!("last seen {} ago", duration_ms(ms)));
-    }
     match (&**seen.subject(), names.as_slice()) {
         (Subject::MetaGroup { .. }, [name]) if !are_up => {
             let remove = Phrase::from("only if ").name(name).text(

@@ -92,7 +92,7 @@ impl<'a> Row<'a> {
     fn of(EventRow { ids, line, is_effect }: EventRow<'a>, system: &SystemReport) -> Self {
         let times = if line.times > 1 { format!(" ×{}", line.times) } else { String::new() };
         let id = ids.first().map_or("", String::as_str);
-        let when = crate::overview::when(line, system).replace("at or before ", "≤");
+        let when = crate::overview::when(line, system, |time| format!("≤{time}"));
         Self { id, line, is_effect, says: format!("{}{times}", line.says), when }
     }
 }

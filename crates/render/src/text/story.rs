@@ -15,16 +15,13 @@ pub(super) fn draw(canvas: &mut Canvas, system: &SystemReport) {
     canvas.wrapped(0, tone, &headline.says.to_string());
     canvas.paragraph(0, &headline.also.to_string());
     canvas.blank();
-    let cause = if story.effect.is_empty() { "what" } else { "cause" };
-    let parts = [
-        (cause, &story.cause),
-        ("effect", &story.effect),
-        ("end", &story.at_end),
-        ("doubt", &story.doubt),
-    ];
-    for (label, sentence) in parts {
-        canvas.labelled(0, label, &sentence.to_string());
+    let cause = story.cause.to_string();
+    if !story.effect.is_empty() || !headline.says.to_string().contains(&cause) {
+        canvas.labelled(0, if story.effect.is_empty() { "what" } else { "cause" }, &cause);
     }
+    canvas.labelled(0, "effect", &story.effect.to_string());
+    canvas.labelled(0, "when", &format!("{} {}", story.began, story.at_end));
+    canvas.labelled(0, "doubt", &story.doubt.to_string());
     if story.cause.is_empty() {
         list(canvas, "good", story.good.iter().map(|good| good.says.to_string()));
     }

@@ -9,8 +9,10 @@ use super::sentence::Sentence;
 /// What happened, in whole sentences without ids, codes or epochs. A part that does not apply is empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Story {
-    /// What the event of the headline began with, and when.
+    /// What the event of the headline began with.
     pub cause: Sentence,
+    /// When that was; empty if the input shows only one moment.
+    pub began: Sentence,
     /// What followed from it.
     pub effect: Sentence,
     /// What happened independently of it.

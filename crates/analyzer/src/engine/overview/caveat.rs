@@ -46,7 +46,7 @@ impl Caveat {
     /// Whether a server is missing and may be down. One that nobody asked is only not included.
     pub(super) fn misses(&self, server: &Subject) -> bool {
         let mut absent = self.presence.absent.iter();
-        absent.any(|one| one.absence != Absence::NotIncluded && is(server, one))
+        absent.any(|one| one.absence != Absence::NotIncluded && one.seat == server.short_name())
     }
 
     /// Whether a finding says that a server is missing at the end.
@@ -64,7 +64,8 @@ impl Caveat {
     /// The caveat in whole sentences, without the servers in `said`.
     pub(crate) fn sentences(&self, said: &[&Subject]) -> Sentence {
         let Presence { absent, unnamed, clusters, ports, lacks, .. } = &self.presence;
-        let is_said = |server: &Absent| said.iter().any(|subject| is(subject, server));
+        // Raft groups know a server by its name alone.
+        let is_said = |server: &Absent| said.iter().any(|it| server.seat == it.short_name());
         let mut groups: BTreeMap<Absence, Vec<&str>> = BTreeMap::new();
         for server in absent.iter().filter(|server| !is_said(server)) {
             groups.entry(server.absence).or_default().push(&server.seat);

@@ -63,7 +63,7 @@ fn by_cause<'a>(series: &'a [Series<'a>]) -> Vec<Rows<'a>> {
         }
         groups.join(at, *alike.entry(one.alike()).or_insert(at));
         for server in offline_servers(one.last()) {
-            groups.join(at, *missing.entry(server).or_insert(at));
+            groups.join(at, *missing.entry(server.short_name()).or_insert(at));
         }
     }
     let mut events: BTreeMap<usize, Rows<'_>> = BTreeMap::new();

@@ -49,7 +49,8 @@ pub(super) fn good(report: &SystemReport) -> Vec<Good> {
             says: format!("{who} responded{rest}.").into(),
         });
     }
-    let topics = TOPICS.iter().filter(|(_, _, codes)| passed(report, codes));
+    let applies = |topic: &str| topic != "Routes" || report.servers.len() > 1;
+    let topics = TOPICS.iter().filter(|(topic, _, codes)| applies(topic) && passed(report, codes));
     all.extend(
         topics.map(|(topic, says, _)| Good { topic: (*topic).to_owned(), says: (*says).into() }),
     );

@@ -8,7 +8,7 @@ use super::{not_seen, since, totals};
 use crate::report::{
     Certainty, Finding, Headline, Sentence, Severity, Story, Subject, SystemReport,
 };
-use crate::words::{count, second_beside, severities};
+use crate::words::{count, second_beside};
 
 /// Most clusters that an all-clear names.
 const CLUSTERS: usize = 3;
@@ -135,9 +135,14 @@ fn also(events: &[Told<'_>], report: &SystemReport, is_clear: bool) -> Sentence 
             format!("Last seen at {}: ", second_beside(seen.unwrap_or_default(), report.end()))
         }
     };
-    let more: Vec<Severity> = others.iter().map(|event| event.severity).collect();
-    let more =
-        if more.is_empty() { String::new() } else { format!(" Also: {}.", severities(&more)) };
+    let critical = others.iter().filter(|event| event.severity == Severity::Critical).count();
+    let more = match (others.len(), critical) {
+        (0, _) => String::new(),
+        (1, 1) => " There is 1 more critical problem.".to_owned(),
+        (1, _) => " There is 1 more finding.".to_owned(),
+        (all, 0) => format!(" There are {all} more findings."),
+        (all, _) => format!(" There are {all} more problems, {critical} of them critical."),
+    };
     joined(Sentence::from(label).then(&next.sentence()).text(".").text(&more), &calm)
 }
 

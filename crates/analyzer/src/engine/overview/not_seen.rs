@@ -1,6 +1,8 @@
 //! What the recording does not show and could change the answer, so that no reader takes silence for good news. The
 //! full report lists every gap.
 
+use std::collections::BTreeSet;
+
 use super::names::Names;
 use crate::report::{BlindSpot, Sentence, Subject, SystemReport};
 use crate::verdict::{Reason, Why};
@@ -8,6 +10,8 @@ use crate::words::{count, duration_ms, is_unknown, second_beside};
 
 /// Most names of servers.
 const NAMES: usize = 3;
+/// Fewest checks without their endpoints that are worth a sentence. Every archive lacks those of a few.
+const UNASKED: usize = 10;
 
 /// `has_answer` says that there is a warning or worse. Small gaps could only add to that, and are left out.
 pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence> {
@@ -32,7 +36,8 @@ pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence>
     if !has_answer {
         all.extend(gap_at_end(report));
         all.extend(unproven_logins(report));
-        if report.blind.iter().any(BlindSpot::was_not_asked) {
+        let unasked = report.blind.iter().filter(|blind| blind.was_not_asked());
+        if unasked.flat_map(|blind| &blind.checks).collect::<BTreeSet<_>>().len() >= UNASKED {
             all.push("not all monitoring endpoints were recorded; see `hindsight inspect`".into());
         }
     }

@@ -31,7 +31,7 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
         }));
         all.extend(caveat.first_step());
     }
-    if serious.is_empty() {
+    if all.is_empty() {
         let open = mild.iter().filter(|event| event.findings().any(lasts));
         all.extend(open.take(STEPS).filter_map(|event| named_step(event, end)));
     }

@@ -1,5 +1,7 @@
 //! When an event began, and what is known of its end.
 
+use std::collections::BTreeSet;
+
 use super::caveat::joined;
 use super::names::Names;
 use super::told::{Told, lasts};
@@ -57,7 +59,13 @@ pub(super) fn began(findings: &[&Finding], names: &Names, end: &str) -> Sentence
 
 /// The state of an event in the last epoch, in whole sentences. It is empty if there is nothing to add to how it began.
 pub(super) fn at_end(event: &Told<'_>, end: &str) -> Sentence {
-    let End { lasts: lasting, unseen, over } = End::of(event, end);
+    let End { lasts: lasting, unseen, mut over } = End::of(event, end);
+    // Where a cause is over and its effects are not, those that ended with it add nothing.
+    let origin = event.origin();
+    let is_cause = |finding: &&Finding| origin.iter().any(|cause| cause.id == finding.id);
+    if over.iter().any(is_cause) && lasting.len() + unseen.len() > 0 {
+        over.retain(is_cause);
+    }
     let is_mixed = [&lasting, &unseen, &over].iter().filter(|part| !part.is_empty()).count() > 1;
     let part = |findings: &[&Finding], words: String| {
         let subjects: Vec<&Subject> = findings.iter().map(|finding| &finding.subject).collect();
@@ -71,7 +79,7 @@ pub(super) fn at_end(event: &Told<'_>, end: &str) -> Sentence {
     };
     let now = second_beside(end, end);
     let parts = [
-        part(&lasting, format!("was still the case at {now}, when the recording ends.")),
+        part(&lasting, format!("was ongoing at {now}, the end of the recording.")),
         part(&over, format!("was {}.", over_by(&over, end))),
         part(
             &unseen,
@@ -98,8 +106,7 @@ impl<'a> End<'a> {
             event.findings().filter(|it| !it.momentary && !is_single(it) && !is_unknown(end));
         let (open, mut over): (Vec<_>, Vec<_>) =
             timed.partition(|finding| finding.closed.is_none());
-        let still: std::collections::BTreeSet<&Subject> =
-            open.iter().map(|it| &it.subject).collect();
+        let still: BTreeSet<&Subject> = open.iter().map(|it| &it.subject).collect();
         over.retain(|finding| !still.contains(&finding.subject));
         let (lasts, unseen) = open.into_iter().partition(|finding| lasts(finding));
         Self { lasts, unseen, over }

@@ -28,7 +28,8 @@ pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
         return story;
     };
     Story {
-        cause: cause(lead, report),
+        cause: lead.offline_clause().map_or_else(|| sentences(&lead.causes), |it| it.text(".")),
+        began: began(lead, report),
         effect: sentences(&lead.effects),
         also: also(rest),
         at_end: since::at_end(lead, report.end()),
@@ -38,24 +39,20 @@ pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
     }
 }
 
-fn cause(lead: &Told<'_>, report: &SystemReport) -> Sentence {
-    let what = match lead.offline_clause() {
-        Some(offline) => offline.text("."),
-        None => sentences(&lead.causes),
-    };
+fn began(lead: &Told<'_>, report: &SystemReport) -> Sentence {
     if report.epochs.len() == 1 || is_unknown(report.end()) {
-        return what;
+        return Sentence::default();
     }
     let origin = lead.origin();
     let verb = if origin.iter().all(|finding| finding.momentary) { "happened" } else { "began" };
     let earlier = origin.iter().map(|finding| finding.flaps).max().unwrap_or(0);
     let when = since::began(&origin, lead.names, report.end());
     let when = match earlier {
-        0 => Sentence::from(format!("This {verb} ")).then(&when),
-        _ => Sentence::from(format!("This occurred {} times, and last {verb} ", earlier + 1))
+        0 => Sentence::from(format!("It {verb} ")).then(&when),
+        _ => Sentence::from(format!("It occurred {} times, and last {verb} ", earlier + 1))
             .then(&when),
     };
-    joined(what, &when.text("."))
+    when.text(".")
 }
 
 /// One sentence for each of the first clauses. The findings of the others are counted.

@@ -37,14 +37,30 @@ impl<'a> Clause<'a> {
         !self.findings.iter().all(|finding| finding.is_current())
     }
 
-    /// The clause without its detail. What the meta group shares with streams or consumers is true of JetStream.
+    /// The clause without its detail. What the meta group shares with streams or consumers is true of JetStream, and
+    /// streams stand for their consumers.
     pub(super) fn short(&self) -> Sentence {
-        let is_meta = |finding: &&Finding| matches!(finding.subject, Subject::MetaGroup { .. });
-        let claim = &self.first().claim;
-        if self.findings.iter().any(is_meta) && !self.findings.iter().all(is_meta) {
-            return claim.short(&"JetStream".into(), false, self.is_over());
+        let all = subjects(&self.findings);
+        let kind = self.first().subject.kind();
+        let own: Vec<&Subject> = all.iter().copied().filter(|it| it.kind() == kind).collect();
+        let (named, several) = match self.first().subject {
+            Subject::MetaGroup { .. } if own.len() < all.len() => ("JetStream".into(), false),
+            Subject::Stream { .. } => (self.names.with_kind(&own), own.len() > 1),
+            _ => (self.named(), all.len() > 1),
+        };
+        self.first().claim.short(&named, several, self.is_over())
+    }
+
+    /// The same after the clause of its cause, whose subjects it does not name again.
+    fn short_after(&self, causes: &[Self]) -> Sentence {
+        let several = self.findings.len() > 1;
+        match causes {
+            [cause] if subjects(&cause.findings) == subjects(&self.findings) => {
+                let pronoun = Sentence::from(if several { "they" } else { "it" });
+                self.first().claim.short(&pronoun, several, self.is_over())
+            }
+            _ => self.short(),
         }
-        claim.short(&self.named(), self.findings.len() > 1, self.is_over())
     }
 
     /// The clause with all its subjects, and with the detail if they share it.
@@ -110,7 +126,8 @@ impl<'a> Told<'a> {
             let is_meta = matches!(finding.subject, Subject::MetaGroup { .. });
             offline_servers(finding).filter(move |server| is_meta || is_missed(server))
         });
-        let offline: Vec<&Subject> = offline.collect::<BTreeSet<_>>().into_iter().collect();
+        let by_name: BTreeMap<&str, &Subject> = offline.map(|it| (it.short_name(), it)).collect();
+        let offline: Vec<&Subject> = by_name.into_values().collect();
         if !offline.is_empty() {
             effects.append(&mut causes);
         }
@@ -129,7 +146,11 @@ impl<'a> Told<'a> {
 
     /// The findings that it began with.
     pub(super) fn origin(&self) -> Vec<&'a Finding> {
-        let clauses = if self.causes.is_empty() { &self.effects } else { &self.causes };
+        let clauses = if self.causes.is_empty() {
+            &self.effects[..self.effects.len().min(1)]
+        } else {
+            &self.causes
+        };
         clauses.iter().flat_map(|clause| clause.findings.iter().copied()).collect()
     }
 
@@ -157,9 +178,9 @@ impl<'a> Told<'a> {
             let long = if let [only] = self.causes.as_slice() { Some(only.long()) } else { None };
             return long.filter(fits).unwrap_or(cause);
         };
-        let one = cause.text(", so ").then(&first.short());
+        let one = cause.text(", so ").then(&first.short_after(&self.causes));
         let second = rest.first().filter(|second| second.severity == first.severity);
-        let two = second.map(|second| one.clone().text(" and ").then(&second.short()));
+        let two = second.map(|second| one.clone().text(", and ").then(&second.short()));
         two.filter(fits).unwrap_or(one)
     }
 }

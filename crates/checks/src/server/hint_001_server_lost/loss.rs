@@ -41,18 +41,18 @@ impl Loss<'_> {
                 Phrase::from("check that ").name(by).text(" has taken over from ").subject();
             return Claim::new(Verb::BE, Phrase::from("replaced by ").name(by), check).run(list());
         }
-        let log = Phrase::from("to find the cause, read the log of ").subject();
+        let log = Phrase::from("to find the cause, read the server log of ").subject();
         self.state().run(list()).afterwards(log)
     }
 
     fn state(&self) -> Claim {
         let look = || {
-            let step = Phrase::from("check whether ").subject();
-            Claim::new(Verb::DO_NOT, "answer", step.text(" responds now, and read its log"))
-                .at_that_time()
+            let step =
+                Phrase::from("check the process of ").subject().text(", and read the server log");
+            Claim::new(Verb::state("did not", "did not", "did not"), "answer", step).at_that_time()
         };
         let start =
-            Phrase::from("start ").subject().text(" again, unless it was retired on purpose");
+            Phrase::from("start ").subject().text(" again, unless the shutdown is meant to last");
         match (self.kind, self.notice) {
             ("unresponsive", notice) if notice.is_lame_duck() => {
                 let wait = Phrase::from("wait until ")
@@ -78,13 +78,12 @@ impl Loss<'_> {
                 Claim::new(Verb::BE, "down", start).detail("shut down cleanly")
             }
             _ => {
-                let step = Phrase::from("start ")
-                    .subject()
-                    .text(" if it is not running, and read its log");
+                let step =
+                    Phrase::from("bring ").subject().text(" back online, and read the server log");
                 Claim::new(Verb::BE, "down", step)
                     .at_that_time()
                     .detail("killed, crashed or cut off")
-                    .concluded("the server did not answer, and no peer had a route to it")
+                    .concluded("requests went unanswered, and the peers had dropped their routes")
             }
         }
     }

@@ -41,6 +41,9 @@ fn head(text: &mut String, system: &SystemReport) {
     if !headline.also.is_empty() {
         let _ = writeln!(text, "{}\n", prose(&headline.also));
     }
+    if !system.overview.says.is_empty() {
+        let _ = write!(text, "{}. ", prose(&system.overview.says));
+    }
     let _ = writeln!(text, "Recorded: {}.\n", code_if_needed(&recorded(system)));
 }
 
@@ -113,15 +116,14 @@ fn findings(text: &mut String, system: &SystemReport) {
         let line = row.line;
         let branch = if row.is_effect { "└ " } else { "" };
         let times = if line.times > 1 { format!(" ({} times)", line.times) } else { String::new() };
-        // A table ends a cell at `|` even in code.
-        let says = pieces(&line.says, |name| code(name).replace('|', "\\|"));
+        let says = pieces(&line.says, in_cell);
         let _ = writeln!(
             text,
             "| {} | {branch}{says}{times} | {} | {} | {} |",
             line.severity.as_str(),
             escaped(&when(line, system, |time| time + " or earlier")),
             escaped(line.code),
-            escaped(row.ids.first().map_or("", String::as_str)),
+            in_cell(row.ids.first().map_or("", String::as_str)),
         );
     }
     let _ = match rows().count().saturating_sub(ROWS) {
@@ -200,6 +202,11 @@ fn code(text: &str) -> String {
     let fence = "`".repeat(longest + 1);
     let space = if longest > 0 || text.is_empty() { " " } else { "" };
     format!("{fence}{space}{text}{space}{fence}")
+}
+
+/// Code in a table, which ends a cell at `|` even there.
+fn in_cell(text: &str) -> String {
+    code(text).replace('|', "\\|")
 }
 
 /// The length of the longest row of backticks.

@@ -14,6 +14,7 @@ pub(super) fn draw(canvas: &mut Canvas, system: &SystemReport) {
     let tone = headline.severity.filter(|_| headline.open).map_or(Tone::Strong, Tone::Of);
     canvas.wrapped(0, tone, &headline.says.to_string());
     canvas.paragraph(0, &headline.also.to_string());
+    canvas.wrapped(0, Tone::Faint, &system.overview.says.to_string());
     canvas.blank();
     let cause = story.cause.to_string();
     if !story.effect.is_empty() || !headline.says.to_string().contains(&cause) {

@@ -94,6 +94,7 @@ fn system(epochs: usize) -> SystemReport {
         range: None,
         system: "prod".into(),
         headline: Headline::default(),
+        story: Default::default(),
         events: vec![],
         servers: vec![],
         services: vec![],

@@ -23,7 +23,10 @@ pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
         && report.unproven.is_empty()
         && caveat.sentences(&[]).is_empty();
     let good = if is_healthy { good::good(report) } else { Vec::new() };
-    let story = Story { good, steps, ..Story::default() };
+    // A note is for those who got no answer; beside an outage it only distracts.
+    let has_answer = events.first().is_some_and(|lead| lead.severity > Severity::Info);
+    let notes = if has_answer { Vec::new() } else { report.overview.notes.clone() };
+    let story = Story { good, notes, steps, ..Story::default() };
     let Some((lead, rest)) = events.split_first().filter(|(lead, _)| !lead.is_advice) else {
         return story;
     };

@@ -167,7 +167,7 @@ fn no_format_gives_an_all_clear_that_the_headline_does_not_give() {
         for text in
             [&metrics, notifications[0]["message"]["text"].as_str().unwrap(), skipped, first]
         {
-            assert!(text.contains(&says) && !text.contains("Nothing wrong"), "{says}: {text}");
+            assert!(text.contains(&says) && !text.contains("No problems found"), "{says}: {text}");
         }
     }
 }

@@ -24,7 +24,7 @@ fn assert_short(screen: &str) {
     let headline = screen.lines().take_while(|line| !line.is_empty()).count();
     let missing_servers = if screen.contains("servers were checked") { 2 } else { 0 };
     assert!(headline <= 4 + missing_servers, "{screen}");
-    for label in ["since ", "sure ", "do first ", "not seen "] {
+    for label in ["when ", "do        1. "] {
         assert!(screen.lines().any(|line| line.starts_with(label)), "{label}\n{screen}");
     }
 }

@@ -192,7 +192,7 @@ fn what_was_not_seen_is_in_every_format_for_people_and_tools() {
         ("text", text::overview(report, false, 80)),
     ] {
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(text.contains("judgements are missing"), "{format}: {text}");
+        assert!(text.contains("did not answer"), "{format}: {text}");
     }
     let junit = junit::render(report);
     let document = roxmltree::Document::parse(&junit).unwrap();

@@ -44,6 +44,7 @@ mod service_002;
 mod skew_001;
 mod skew_002;
 mod skew_003;
+mod story;
 mod streams;
 mod tickets;
 mod timelines;

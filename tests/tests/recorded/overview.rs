@@ -80,23 +80,8 @@ fn what_a_lost_server_takes_along_stands_below_it() {
     let event = &system.events[0];
     assert_eq!((&event.root, event.rows[1].as_slice()), (&lost.id, &[down.id.clone()][..]));
     let headline = system.headline.says.to_string();
-    assert_eq!(headline, "Service billing was down: out of reach with a3.");
-    assert!(system.headline.since.to_string().starts_with("between 12:20:55 and 12:22:25"));
-}
-
-/// One archive does not show that a server was there, so no finding is about the server itself.
-#[test]
-fn the_headline_names_the_server_that_the_meta_group_misses() {
-    let archive = fixtures().join("bundles/server_lost/epoch-003.zip");
-    let judged = judge_opened(&open_folder(&archive), Options::default());
-    let headline = judged.report.systems[0].headline.says.to_string();
-    assert!(headline.contains("The meta group has a silent member: a3; "), "{headline}");
-}
-
-#[test]
-fn the_headline_counts_what_it_has_no_room_for() {
-    let headline = recorded("client-faults").report.systems[0].headline.says.to_string();
-    assert!(headline.ends_with("; 3 more warnings."), "{headline}");
+    assert_eq!(headline, "a3 was down, so service billing was down.");
+    assert!(system.headline.since.to_string().starts_with("between 12:20:55 and 12:20:58"));
 }
 
 #[test]

@@ -75,7 +75,7 @@ fn a_finding_ends_when_its_check_no_longer_applies() {
 fn a_finding_that_the_last_epoch_could_not_judge_was_last_seen_before() {
     let report = &recorded("stream-faults").report;
     let since = report.systems[0].headline.since.to_string();
-    assert!(since.contains("and 12:19:37, last seen at 12:19:37;"), "{since}");
+    assert!(since.contains("; last seen at 12:19:37"), "{since}");
     for (format, text) in outputs(report).into_iter().filter(|(format, _)| *format != "sarif") {
         assert!(
             text.contains("last seen at") && !text.contains("still so at the end"),

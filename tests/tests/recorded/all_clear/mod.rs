@@ -14,7 +14,7 @@ use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::{github, html, markdown, sarif, text};
 use nats_hindsight_tests::verdicts::judge_opened;
 
-const ALL_CLEAR: &str = "Nothing wrong";
+const ALL_CLEAR: &str = "No problems found";
 
 fn report(intake: &Intake) -> Report {
     judge_opened(intake, Options::default()).report

@@ -40,7 +40,7 @@ pub(super) fn states(judged: &Judged) -> BTreeMap<&str, FileState> {
 }
 
 fn is_all_clear(judged: &Judged) -> bool {
-    only_system(judged).headline.says.to_string().starts_with("Nothing wrong")
+    only_system(judged).headline.says.to_string().starts_with("No problems found")
 }
 
 /// An archive whose only entry says that it is encrypted.
@@ -218,6 +218,6 @@ fn a_report_beside_the_recording_is_not_evidence_and_can_be_replaced() {
     for format in ["json", "html", "text", "markdown", "json"] {
         let target = format!("{format}={}", ticket.path().join(format).display());
         let ran = hindsight(&[&"analyze", &ticket.path(), &"--report", &target]);
-        assert!(ran.stdout.starts_with("Nothing wrong"), "{format}: {}{}", ran.stdout, ran.stderr);
+        assert!(ran.stdout.starts_with("No problems found"), "{format}: {}{}", ran.stdout, ran.stderr);
     }
 }

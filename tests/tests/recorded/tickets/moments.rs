@@ -34,7 +34,7 @@ fn what_one_moment_cannot_prove_is_said_with_what_would_prove_it() {
         assert!(system.findings.iter().all(|finding| finding.code != code), "{file}");
         assert!(
             !system.headline.complete
-                && !system.headline.says.to_string().contains("Nothing wrong")
+                && !system.headline.says.to_string().contains("No problems found")
         );
     }
 }

@@ -11,6 +11,8 @@ const LONGEST_STEP: i64 = 6;
 const DOTS: usize = 90;
 /// Most long steps that a script gets to know.
 const LONG_STEPS: usize = 200;
+/// Least width of a shape, in percent.
+pub(super) const NARROWEST: f64 = 0.3;
 
 /// Where each epoch stands, in percent of the width.
 pub(super) struct Axis {
@@ -57,6 +59,26 @@ impl Axis {
         self.at.len() <= DOTS
     }
 
+    /// Whether there is only one epoch, and so no time to draw.
+    pub(super) fn is_moment(&self) -> bool {
+        self.at.len() < 2
+    }
+
+    /// The places of stretches of epochs, which are in order. Each is wide enough to be seen, and those that touch
+    /// are one, so that their number is bounded.
+    pub(super) fn spans(&self, stretches: impl IntoIterator<Item = [usize; 2]>) -> Vec<(f64, f64)> {
+        let mut spans: Vec<(f64, f64)> = Vec::new();
+        for [first, last] in stretches {
+            let from = self.at(first).min(100.0 - NARROWEST);
+            let to = self.at(last).max(from + NARROWEST);
+            match spans.last_mut() {
+                Some((_, end)) if from <= *end => *end = end.max(to),
+                _ => spans.push((from, to)),
+            }
+        }
+        spans
+    }
+
     /// Id of the lines behind all bars.
     pub(super) fn grid(&self) -> &str {
         &self.grid
@@ -99,7 +121,7 @@ impl Axis {
     }
 }
 
-/// A number of percent with one decimal.
+/// A number of percent with at most one decimal.
 pub(super) fn percent(value: f64) -> String {
-    format!("{value:.1}%")
+    format!("{}%", (value * 10.0).round() / 10.0)
 }

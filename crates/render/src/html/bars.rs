@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use maud::{Markup, html};
 
 use super::axis::{Axis, percent};
-use super::colour;
-use nats_hindsight_analyzer::report::{EpochRow, Line, Mark, SystemReport, runs};
+use super::inline::{colour, mark};
+use nats_hindsight_analyzer::report::{EpochRow, Line, Mark, Pause, Severity, SystemReport, runs};
 use nats_hindsight_analyzer::words::{duration_ms, known, minute_beside, second};
 
 /// Height of a bar by severity, so that severity is more than a colour.
@@ -22,16 +22,18 @@ fn height(word: &str) -> u32 {
 pub(super) fn block(from: f64, to: f64, height: u32, class: &str, fill: &str) -> Markup {
     html! {
         rect x=(percent(from)) width=(percent((to - from).max(0.0))) y=(11 - height / 2)
-            height=(height) class=(class) fill=(fill) {}
+            height=(height) class=[Some(class).filter(|class| !class.is_empty())] fill=(fill) {}
     }
 }
 
 /// A bar on the axis, with the lines of the epochs behind it.
 pub(super) fn bar(axis: &Axis, shapes: &Markup) -> Markup {
     html! {
-        svg class="bar" width="100%" height="22" {
-            @if axis.has_dots() { use href=(format!("#{}", axis.grid())) {} }
-            (shapes)
+        @if !axis.is_moment() {
+            svg class="bar" width="100%" height="22" {
+                @if axis.has_dots() { use href=(format!("#{}", axis.grid())) {} }
+                (shapes)
+            }
         }
     }
 }
@@ -39,7 +41,7 @@ pub(super) fn bar(axis: &Axis, shapes: &Markup) -> Markup {
 /// The lines behind all bars: one for each epoch, and a shade where nothing was recorded.
 pub(super) fn grid(system: &SystemReport, axis: &Axis) -> Markup {
     html! {
-        @if axis.has_dots() {
+        @if axis.has_dots() && !axis.is_moment() {
             svg width="0" height="0" class="defs" aria-hidden="true" {
                 defs {
                     g id=(axis.grid()) {
@@ -64,8 +66,10 @@ pub(super) fn epochs(system: &SystemReport, axis: &Axis) -> Markup {
         system.epochs.iter().filter(|epoch| !epoch.complete).map(|epoch| epoch.index).collect();
     html! {
         svg class="bar lane" width="100%" height="22" data-scale=(axis.scale()) {
+            @for (from, to) in axis.spans(system.pauses.iter().map(|pause| [pause.after, pause.before])) {
+                (block(from, to, 22, "", "url(#hatch)"))
+            }
             @for pause in &system.pauses {
-                (block(axis.at(pause.after), axis.at(pause.before), 22, "", "url(#hatch)"))
                 @if axis.at(pause.before) - axis.at(pause.after) > 14.0 {
                     text x=(percent(f64::midpoint(axis.at(pause.after), axis.at(pause.before)))) y="15"
                         text-anchor="middle" { (duration_ms(pause.ms)) }
@@ -75,9 +79,7 @@ pub(super) fn epochs(system: &SystemReport, axis: &Axis) -> Markup {
                 @for epoch in &system.epochs { (dot(epoch, axis)) }
             } @else {
                 (block(0.0, 100.0, 2, "ink", colour("ink")))
-                @for [from, to] in runs(&incomplete) {
-                    (block(axis.at(from), axis.at(to).max(axis.at(from) + 0.2), 8, "ring", "#fff"))
-                }
+                @for (from, to) in axis.spans(runs(&incomplete)) { (block(from, to, 8, "ring", "#fff")) }
             }
         }
     }
@@ -121,26 +123,28 @@ pub(super) fn times(system: &SystemReport, axis: &Axis) -> Markup {
 pub(super) fn finding(system: &SystemReport, line: &Line, axis: &Axis) -> Markup {
     let marks = &line.marks;
     let is_bad = |mark: &&Mark| !matches!(mark.2, "ok" | "unknown");
-    let paused = |epoch: usize| system.pauses.iter().any(|pause| pause.after == epoch);
     let word = line.severity.as_str();
-    let open_end = marks.last().is_some_and(|mark| mark.2 != "ok") && line.is_current();
-    let open_start = marks.first().as_ref().is_some_and(is_bad);
+    let lasts = !line.momentary;
+    let open_end = marks.last().is_some_and(|mark| mark.2 != "ok") && line.is_current() && lasts;
+    let open_start = marks.first().as_ref().is_some_and(is_bad) && lasts;
     let shapes = html! {
         @for (at, mark) in marks.iter().enumerate() {
             @if is_bad(&mark) {
                 @if let Some(good) = good_before(marks, at) {
                     (step(axis, good, mark.0, mark.2, "pale"))
                 }
-                @for (from, to, seen) in pieces(mark, paused) {
-                    (step(axis, from, to, mark.2, if seen { "" } else { "outline" }))
-                }
-                @if let Some(after) = marks.get(at + 1) {
+                @if lasts {
+                    @for (from, to, seen) in pieces(mark, &system.pauses) {
+                        (step(axis, from, to, mark.2, if seen { "" } else { "outline" }))
+                    }
+                } @else if mark.0 < mark.1 { (step(axis, mark.0, mark.1, mark.2, "pale")) }
+                @if let Some(after) = marks.get(at + 1).filter(|_| lasts) {
                     (step(axis, mark.1, after.0, mark.2, if after.2 == "ok" { "pale" } else { "" }))
                 }
                 (tick(axis, mark.0, mark.2))
-                (tick(axis, mark.1, mark.2))
+                @if mark.0 < mark.1 { (tick(axis, mark.1, mark.2)) }
             } @else if mark.2 == "unknown" {
-                (unknown(axis, marks, at, word))
+                (unknown(axis, marks, at, lasts.then_some(word)))
             }
         }
         @if open_end { (arrow(100, "later", word)) }
@@ -150,13 +154,13 @@ pub(super) fn finding(system: &SystemReport, line: &Line, axis: &Axis) -> Markup
 }
 
 /// Epochs that could not be judged. Nothing is drawn where a finding may have begun, because that is pale
-/// already.
-fn unknown(axis: &Axis, marks: &[Mark], at: usize, word: &str) -> Markup {
+/// already. `lasting` is the severity of a finding that may go on unseen.
+fn unknown(axis: &Axis, marks: &[Mark], at: usize, lasting: Option<&str>) -> Markup {
     let (mark, next) = (&marks[at], marks.get(at + 1));
     let end = next.map_or(mark.1, |next| next.0);
     let begins = next.is_some_and(|next| next.2 != "ok") && good_before(marks, at).is_some();
     html! {
-        @if is_hidden(marks, at) { (step(axis, mark.0, end, word, "outline")) }
+        @if let Some(word) = lasting.filter(|_| is_hidden(marks, at)) { (step(axis, mark.0, end, word, "outline")) }
         @else if !begins {
             (block(axis.at(mark.0), axis.at(end).max(axis.at(mark.0) + 0.5), 8, "", "url(#hatch)"))
         }
@@ -188,14 +192,14 @@ pub(super) fn legend() -> Markup {
     html! {
         p class="legend soft" {
             (sample(html! {
-                rect width="14" height="10" y="2" class="critical" fill=(fill) opacity=".3" {}
-                rect x="14" width="20" height="10" y="2" class="critical" fill=(fill) {}
-            }, "pale: it began or ended somewhere in here"))
-            (sample(html! { rect width="34" height="14" fill="url(#hatch)" {} }, "hatched: not seen; long pauses are cut short"))
+                rect width="34" height="10" y="2" class="critical" fill=(fill) opacity=".3" {}
+            }, "began or ended in this interval"))
+            (sample(html! { rect width="34" height="14" fill="url(#hatch)" {} }, "no data (long pauses are shortened)"))
             (sample(html! {
-                rect x="1" width="32" height="10" y="2" class="o warning" fill="none" stroke=(colour("warning")) stroke-dasharray="3 2" {}
-            }, "outline: open, but out of sight"))
+                rect x="1" width="32" height="10" y="2" class="warning" fill="none" stroke=(colour("warning")) stroke-dasharray="3 2" {}
+            }, "open, but not observed"))
             (sample(html! { rect x="16" width="2" height="14" class="ink" fill=(colour("ink")) {} }, "restart"))
+            span { (mark(Severity::Warning, false)) " resolved" }
         }
     }
 }
@@ -206,17 +210,16 @@ fn is_hidden(marks: &[Mark], at: usize) -> bool {
 }
 
 /// A run cut at the pauses in which nothing was recorded.
-fn pieces(mark: &Mark, paused: impl Fn(usize) -> bool) -> Vec<(usize, usize, bool)> {
+fn pieces(mark: &Mark, pauses: &[Pause]) -> Vec<(usize, usize, bool)> {
     let mut pieces = Vec::new();
     let mut from = mark.0;
-    for epoch in mark.0..mark.1 {
-        if paused(epoch) {
-            pieces.push((from, epoch, true));
-            pieces.push((epoch, epoch + 1, false));
-            from = epoch + 1;
-        }
+    for pause in pauses.iter().filter(|pause| (mark.0..mark.1).contains(&pause.after)) {
+        pieces.push((from, pause.after, true));
+        pieces.push((pause.after, pause.before, false));
+        from = pause.before;
     }
     pieces.push((from, mark.1, true));
+    pieces.retain(|(from, to, _)| from < to);
     pieces
 }
 
@@ -227,7 +230,7 @@ fn step(axis: &Axis, from: usize, to: usize, word: &str, how: &str) -> Markup {
             "pale" => rect x=(percent(from)) width=(percent(to - from)) y=(11 - height / 2) height=(height)
                 class=(word) fill=(colour(word)) opacity=".3" {},
             "outline" => rect x=(percent(from)) width=(percent(to - from)) y=(11 - height / 2) height=(height)
-                class=(format!("o {word}")) fill="none" stroke=(colour(word)) stroke-dasharray="3 2" {},
+                class=(word) fill="none" stroke=(colour(word)) stroke-dasharray="3 2" {},
             _ => (block(from, to, height, word, colour(word))),
         }
     }
@@ -253,7 +256,7 @@ mod tests {
         let (ok, bad) = ("ok", "critical");
         let drawn = |before: &'static str, after: &'static str| {
             let marks = [Mark(0, 0, before), Mark(1, 2, "unknown"), Mark(3, 4, after)];
-            unknown(&axis, &marks, 1, bad).into_string()
+            unknown(&axis, &marks, 1, Some(bad)).into_string()
         };
         assert!(drawn(ok, ok).contains("url(#hatch)"));
         assert!(drawn(bad, ok).contains("stroke-dasharray"));

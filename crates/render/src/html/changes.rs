@@ -3,8 +3,11 @@
 use jiff::Timestamp;
 use maud::{Markup, html};
 
-use super::axis::{Axis, percent};
-use super::{colour, says};
+use super::Page;
+use super::axis::{Axis, NARROWEST, percent};
+use super::bars::bar;
+use super::inline::{colour, says};
+use super::notes::folded;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Sentence, SystemReport};
 use nats_hindsight_analyzer::words::{count, second};
@@ -44,21 +47,29 @@ pub(super) fn by_epoch<'a>(system: &SystemReport, all: &'a [Changed]) -> ByEpoch
 /// The row of marks. There is none if nothing changed.
 pub(super) fn row(changes: &ByEpoch<'_>, axis: &Axis) -> Markup {
     let total: usize = changes.iter().map(|(_, changes)| changes.len()).sum();
+    // Marks that would cover each other are one.
+    let mut marks: Vec<(f64, Vec<&Changed>)> = Vec::new();
+    for (epoch, changes) in changes {
+        match marks.last_mut() {
+            Some((at, all)) if axis.at(*epoch) - *at < NARROWEST => all.extend(changes),
+            _ => marks.push((axis.at(*epoch), changes.clone())),
+        }
+    }
+    let shapes = html! {
+        @for (at, changes) in &marks {
+            svg x=(percent(*at)) overflow="visible" {
+                rect x="-2" y="3" width="4" height="16" class="ink" fill=(colour("ink")) {
+                    title { (titled(changes)) }
+                }
+            }
+        }
+    };
     html! {
         @if total > 0 {
-            div class="row" {
+            div class="row context" {
                 span {}
                 span { "What changed" }
-                svg class="bar" width="100%" height="22" {
-                    @if axis.has_dots() { use href=(format!("#{}", axis.grid())) {} }
-                    @for (epoch, changes) in changes {
-                        svg x=(percent(axis.at(*epoch))) overflow="visible" {
-                            rect x="-2" y="3" width="4" height="16" class="ink" fill=(colour("ink")) {
-                                title { (titled(changes)) }
-                            }
-                        }
-                    }
-                }
+                (bar(axis, &shapes))
                 span class="soft" { (count(total, "change", "changes")) }
             }
         }
@@ -74,25 +85,19 @@ fn titled(changes: &[&Changed]) -> String {
     lines.join("\n")
 }
 
-/// The same as a list, for who cannot point at a mark.
-pub(super) fn list(system: &SystemReport, changes: &ByEpoch<'_>) -> Markup {
+/// The same as a list, for readers who cannot point at a mark.
+pub(super) fn list(page: &Page<'_>, changes: &ByEpoch<'_>) -> Markup {
     let all =
         changes.iter().flat_map(|(epoch, changes)| changes.iter().map(move |one| (epoch, one)));
-    let total = all.clone().count();
-    let time = |epoch: usize| system.epochs.get(epoch).map_or("", |epoch| epoch.time.as_str());
-    html! {
-        @if total > 0 {
-            details class="note" {
-                summary { "What changed" }
-                @for (epoch, one) in all.take(LISTED) {
-                    p class="wide" {
-                        span class="soft" { (second(time(*epoch)).replace('T', " ")) } " " (says(&one.says))
-                    }
-                }
-                @if total > LISTED {
-                    p class="soft" { (total - LISTED) " more: see `hindsight timeline`" }
-                }
-            }
+    let (total, most) = (all.clone().count(), page.room.of(LISTED));
+    let list = html! {
+        @for (epoch, one) in all.take(most) {
+            p { span class="soft" { (second(page.start(*epoch)).replace('T', " ")) } " " (says(&one.says)) }
         }
-    }
+        @if total > most {
+            p class="soft" { code { "hindsight timeline" } " lists the other " (total - most) "." }
+        }
+    };
+    let summary = html! { (count(total, "change", "changes")) " between epochs." };
+    html! { @if total > 0 { (folded("Changes", &summary, &list)) } }
 }

@@ -1,156 +1,51 @@
-//! Everything about one finding.
+//! An open finding: what it is, its number over time, why it matters and what to do.
 
 use maud::{Markup, html};
-use serde_json::{Map, Value};
 
-use super::{name, says};
-use crate::page::setting_in_words;
+use super::inline::{command, in_full, name, says};
+use super::{Page, evidence, measure};
 use crate::subject;
-use crate::value::{label, scalar};
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{Evidence, Finding, Report, SystemReport};
-use nats_hindsight_analyzer::words::{began, ended, second_beside};
+use nats_hindsight_analyzer::report::{Finding, Sentence};
 
-/// Most rows of a table, and most pieces of evidence; the rest is in the JSON report.
-const ROWS: usize = 12;
-/// Most columns of a table.
-const COLUMNS: usize = 6;
+/// The place of a finding among those of its row, which share their sentence and why they matter.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Place {
+    Only,
+    First,
+    Further,
+}
 
-pub(super) fn finding(report: &Report, system: &SystemReport, finding: &Finding) -> Markup {
-    let told = system.findings.iter().filter(|other| other.told_by.as_deref() == Some(&finding.id));
+pub(super) fn finding(page: &Page<'_>, finding: &Finding, place: Place) -> Markup {
+    let why = finding.why.as_deref().filter(|_| place != Place::Further);
+    let what = html! {
+        p {
+            @if place != Place::Only { b { (name(&subject::name(&finding.subject))) } ": " }
+            // A summary may begin with a name, which keeps its case.
+            (plain::shown(&finding.summary))
+        }
+        @if let Some(why) = why { h4 { "Why it matters" } p { (says(&Sentence::from(why))) } }
+    };
     html! {
         div class="body" id=(format!("f-{}", finding.id)) {
-            div {
-                p { b { (name(&subject::name(&finding.subject))) } ": " (plain::shown(&finding.summary)) }
-                dl {
-                    dt { "Severity" } dd { (severity(finding)) }
-                    dt { "Began" } dd { (began(&finding.opened)) }
-                    @match &finding.closed {
-                        Some(closed) => { dt { "Ended" } dd { (plain::shown(&ended(closed, &finding.last_seen))) } }
-                        None => { dt { "Now" } dd { @if finding.is_current() { "open, last seen " } @else { "not known; last seen at " } (second_beside(&finding.last_seen.time, &finding.opened.moment.time)) } }
-                    }
-                    dt { "Sure" } dd { (finding.sure.level.replace('_', " ")) ": " (plain::shown(&finding.sure.because)) }
-                }
-                h4 { "Do" }
-                ol { @for step in &finding.steps { li { (says(step)) } } }
-                p class="soft" {
-                    a href=(format!("#f-{}", finding.id)) { "#" (finding.id) } " "
-                    (finding.code) " " (finding.slug) " " code { "hindsight explain " (finding.code) }
-                }
+            @if let Some(measure) = &finding.measure {
+                div class="words" { (what) (steps(finding)) }
+                (measure::figure(page, measure, finding.weight().as_str()))
+            } @else {
+                div class="words" { (what) }
+                div class="figure bare" { div { (steps(finding)) } }
             }
-            div {
-                (evidence(system, finding))
-                (fields(&finding.details_without_duration()))
-                @for told in told {
-                    h4 { (told.code) " " (told.slug) }
-                    p { (plain::shown(&told.summary)) }
-                    (fields(&told.details_without_duration()))
-                }
-                (thresholds(report, finding))
-            }
+            (evidence::folded(page, finding))
         }
     }
 }
 
-/// The severity at the end, and the worst if that was another one.
-fn severity(finding: &Finding) -> String {
-    let now = finding.severity.as_str();
-    if finding.worst_severity == finding.severity {
-        return now.to_owned();
-    }
-    format!("{now}, was {}", finding.worst_severity.as_str())
-}
-
-fn evidence(system: &SystemReport, finding: &Finding) -> Markup {
-    let end = system.epochs.last().map_or("", |epoch| epoch.time.as_str());
-    let time = |fact: &Evidence| {
-        let epoch = system.epochs.get(fact.epoch).map_or("", |epoch| epoch.time.as_str());
-        second_beside(epoch, end)
-    };
-    let more = finding.evidence.len().saturating_sub(ROWS) + finding.omitted;
+fn steps(finding: &Finding) -> Markup {
     html! {
-        h4 { "Evidence" }
-        table {
-            @for fact in finding.evidence.iter().take(ROWS) {
-                tr {
-                    td { (plain::shown(&label(&fact.name))) }
-                    td { b { (value(&fact.name, &fact.value)) } }
-                    td { (plain::shown(&fact.endpoint)) " of " (name(&fact.source)) }
-                    td { @if let Some(place) = &fact.where_ { (name(place)) } @else { (time(fact)) } }
-                }
-            }
+        @if !finding.steps.is_empty() { h4 { "What to do" } }
+        @for (at, step) in finding.steps.iter().enumerate() {
+            p { (in_full(step)) }
+            @if let Some(run) = finding.commands.get(at) { (command(run)) }
         }
-        @if more > 0 { p class="soft" { (more) " more in the JSON report" } }
-    }
-}
-
-/// The fields of a check: single values as a list, lists of objects as tables.
-fn fields(fields: &Map<String, Value>) -> Markup {
-    let is_table =
-        |value: &Value| matches!(value, Value::Array(rows) if rows.iter().any(Value::is_object));
-    let single = fields.iter().filter(|(_, value)| !is_table(value) && !is_empty(value));
-    let tables = fields.iter().filter(|(_, value)| is_table(value));
-    html! {
-        dl { @for (key, field) in single { dt { (plain::shown(&label(key))) } dd { (value(key, field)) } } }
-        @for (key, rows) in tables {
-            h4 { (plain::shown(&label(key))) }
-            (table(rows.as_array().map(Vec::as_slice).unwrap_or_default()))
-        }
-    }
-}
-
-fn table(rows: &[Value]) -> Markup {
-    let objects = || rows.iter().filter_map(Value::as_object);
-    let mut columns: Vec<&String> = Vec::new();
-    for (key, value) in objects().flatten() {
-        let is_new = !columns.contains(&key) && !is_empty(value) && !value.is_object();
-        if is_new && columns.len() < COLUMNS {
-            columns.push(key);
-        }
-    }
-    html! {
-        table {
-            tr { @for column in &columns { th { (plain::shown(&label(column))) } } }
-            @for row in objects().take(ROWS) {
-                tr { @for column in &columns { td { @if let Some(cell) = row.get(*column).filter(|cell| !cell.is_null()) { (value(column, cell)) } } } }
-            }
-        }
-        @if rows.len() > ROWS { p class="soft" { (rows.len() - ROWS) " more in the JSON report" } }
-    }
-}
-
-fn thresholds(report: &Report, finding: &Finding) -> Markup {
-    let of = |(key, _): &(&String, &String)| key.split('.').next() == Some(finding.code);
-    let all: Vec<_> = report.parameters.iter().filter(of).collect();
-    html! {
-        @if !all.is_empty() {
-            p class="soft" { "Thresholds: " @for (key, value) in all { code { (key) "=" (setting_in_words(value)) } " " } }
-        }
-    }
-}
-
-fn is_empty(value: &Value) -> bool {
-    match value {
-        Value::Null => true,
-        Value::Array(all) => all.is_empty(),
-        Value::Object(all) => all.is_empty(),
-        Value::String(text) => text.is_empty(),
-        Value::Bool(_) | Value::Number(_) => false,
-    }
-}
-
-/// A value in words. Nested lists are cut, because the JSON report has them whole.
-fn value(key: &str, value: &Value) -> Markup {
-    match value {
-        Value::Array(all) if all.iter().any(|one| one.is_object() || one.is_array()) => html! {
-            @for (at, one) in all.iter().take(ROWS).enumerate() { @if at > 0 { ", " } (self::value(key, one)) }
-            @if all.len() > ROWS { " and " (all.len() - ROWS) " more" }
-        },
-        Value::Object(all) => html! {
-            @for (at, (key, one)) in all.iter().filter(|(_, one)| !is_empty(one)).enumerate() {
-                @if at > 0 { ", " } (plain::shown(&label(key))) " " (self::value(key, one))
-            }
-        },
-        one => name(&scalar(key, one)),
     }
 }

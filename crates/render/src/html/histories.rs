@@ -6,7 +6,8 @@ use maud::{Markup, html};
 
 use super::axis::{Axis, percent};
 use super::bars::{bar, block};
-use super::{colour, name, says};
+use super::inline::{colour, name, says};
+use super::{Page, notes};
 use nats_hindsight_analyzer::report::{
     Sentence, ServerHistory, ServerRun, ServiceRun, SystemReport,
 };
@@ -28,7 +29,8 @@ struct Alike<'a> {
     runs: &'a [ServerRun],
 }
 
-pub(super) fn servers(system: &SystemReport, axis: &Axis) -> Markup {
+pub(super) fn servers(page: &Page<'_>) -> Markup {
+    let Page { system, axis, .. } = page;
     let mut rows = alike(system, |history| &history.cluster);
     if rows.len() > APART {
         rows = alike(system, |_| "");
@@ -37,14 +39,14 @@ pub(super) fn servers(system: &SystemReport, axis: &Axis) -> Markup {
     rows.sort_by_key(|row| row.runs.len() < 2);
     let usual = usual_version(system);
     let total = rows.len();
-    let rows = rows.into_iter().take(ROWS).map(|row| {
+    let rows = rows.into_iter().take(page.room.of(ROWS)).map(|row| {
         let clusters: String = match row.clusters.len() {
             1 => row.clusters.iter().copied().collect(),
             several => format!("in {several} clusters"),
         };
         draw(&row.servers, &clusters, &server_bar(row.runs, &usual, axis), &now(row.runs))
     });
-    section("Servers", &rows.collect::<Vec<_>>(), total)
+    section("Server versions and restarts", &rows.collect::<Vec<_>>(), total)
 }
 
 /// Puts servers together that changed at the same time in the same way.
@@ -63,10 +65,20 @@ fn alike(system: &SystemReport, part: fn(&ServerHistory) -> &str) -> Vec<Alike<'
 /// What a server runs at the end, and how often it restarted.
 fn now(runs: &[ServerRun]) -> String {
     let (Some(first), Some(last)) = (runs.first(), runs.last()) else { return String::new() };
-    let now = last.version.as_deref().filter(|_| last.state == "seen").unwrap_or(last.state);
+    let now = last.version.as_deref().filter(|_| last.state == "seen");
+    let now = now.unwrap_or(in_state(last.state));
     match last.process.saturating_sub(first.process.max(1)) {
         0 => now.to_owned(),
         restarts => format!("{now}, {}", count(restarts, "restart", "restarts")),
+    }
+}
+
+/// The state of a run in the words of an operator.
+fn in_state(state: &str) -> &str {
+    match state {
+        "silent" => "not responding",
+        "seen" => "running",
+        state => state,
     }
 }
 
@@ -111,19 +123,20 @@ fn name_text(text: &str) -> String {
     nats_hindsight_analyzer::plain::cut(text, 16)
 }
 
-pub(super) fn services(system: &SystemReport, axis: &Axis) -> Markup {
+pub(super) fn services(page: &Page<'_>) -> Markup {
+    let Page { system, axis, .. } = page;
     let mut services: Vec<_> = system.services.iter().collect();
     services.sort_by_key(|history| history.runs.len() < 2);
-    let rows = services.into_iter().take(ROWS).map(|history| {
+    let rows = services.into_iter().take(page.room.of(ROWS)).map(|history| {
         let now = history.runs.last().map(|run| match run.state {
             "seen" => in_words(&run.instances),
-            "none" => "none left".to_owned(),
-            state => state.to_owned(),
+            "none" => "no instances".to_owned(),
+            state => in_state(state).to_owned(),
         });
         let bar = service_bar(&history.runs, axis);
         draw(&[&history.service], &history.account, &bar, &now.unwrap_or_default())
     });
-    section("Services", &rows.collect::<Vec<_>>(), system.services.len())
+    section("Service instances", &rows.collect::<Vec<_>>(), system.services.len())
 }
 
 /// `2 × 1.2.0, 1 × 1.3.0`.
@@ -177,10 +190,10 @@ fn stack(instances: &BTreeMap<String, usize>) -> Vec<(usize, usize)> {
 
 fn section(title: &str, rows: &[Markup], total: usize) -> Markup {
     html! {
-        @if !rows.is_empty() {
-            h3 class="title" { (title) }
+        @if total > 0 {
+            div class="row head minor" { span {} h4 { (title) } }
             @for row in rows { (row) }
-            @if total > rows.len() { p class="soft" { (total - rows.len()) " more in the JSON report" } }
+            (notes::omitted(total, rows.len()))
         }
     }
 }

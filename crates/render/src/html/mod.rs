@@ -6,10 +6,21 @@
 mod axis;
 mod bars;
 mod changes;
+mod curve;
 mod details;
+mod evidence;
 mod findings;
+mod head;
 mod histories;
+mod inline;
+mod map;
+mod measure;
 mod notes;
+mod room;
+mod story;
+mod tables;
+
+use std::collections::BTreeMap;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -20,12 +31,62 @@ use crate::overview;
 use axis::Axis;
 pub use changes::Changed;
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{Headline, Piece, Report, Sentence, Severity, SystemReport};
-use nats_hindsight_analyzer::words::capital;
-use nats_hindsight_analyzer::words::{count, time_range};
+use nats_hindsight_analyzer::report::{Finding, Flag, Report, SystemReport};
+use nats_hindsight_analyzer::words::minute_beside;
+use room::Room;
 
 const STYLE: &str = include_str!("style.css");
 const SCRIPT: &str = include_str!("script.js");
+/// Most systems that have a section of their own; the others have only their headline.
+const SYSTEMS: usize = 1024;
+
+/// What the parts of the section of one system share.
+struct Page<'a> {
+    report: &'a Report,
+    system: &'a SystemReport,
+    /// Tells the systems of a report apart in ids.
+    number: usize,
+    axis: Axis,
+    room: &'a Room,
+    /// The findings by id.
+    findings: BTreeMap<&'a str, &'a Finding>,
+}
+
+impl<'a> Page<'a> {
+    fn new(report: &'a Report, system: &'a SystemReport, number: usize, room: &'a Room) -> Self {
+        let findings =
+            system.findings.iter().map(|finding| (finding.id.as_str(), finding)).collect();
+        Self { report, system, number, axis: Axis::of(system, number), room, findings }
+    }
+
+    /// When an epoch began, as the report has it.
+    fn start(&self, epoch: usize) -> &str {
+        self.system.epochs.get(epoch).map_or("", |epoch| epoch.time.as_str())
+    }
+
+    /// When the last epoch began.
+    fn end(&self) -> &str {
+        self.start(self.axis.epochs() - 1)
+    }
+
+    /// The time of an epoch, with its date if the recording ends on another day.
+    fn time(&self, epoch: usize) -> String {
+        minute_beside(self.start(epoch), self.end())
+    }
+
+    /// ` at 18:42:27`: the moment that map and tables show, if the recording has more than one.
+    fn shown_at(&self) -> String {
+        let epoch = self.system.overview.epoch.filter(|_| !self.axis.is_moment());
+        epoch.map_or_else(String::new, |epoch| format!(" at {}", self.time(epoch)))
+    }
+
+    /// The mark of a finding elsewhere on the page, as a link to it.
+    fn flag(&self, flag: &Flag) -> Markup {
+        let says =
+            self.findings.get(flag.id.as_str()).map(|one| plain::shown(&one.says.to_string()));
+        html! { a href=(format!("#f-{}", flag.id)) title=[says] { (inline::mark(flag.severity, flag.open)) } }
+    }
+}
 
 /// The whole report.
 pub fn render(report: &Report) -> String {
@@ -34,50 +95,61 @@ pub fn render(report: &Report) -> String {
 
 /// The whole report, with marks where something changed. `changes` are in order.
 pub fn render_with(report: &Report, changes: &[Changed]) -> String {
+    Room::fit(|room| document(report, changes, room).into_string())
+}
+
+fn document(report: &Report, changes: &[Changed], room: &Room) -> Markup {
     let find = |label: &String| report.systems.iter().find(|system| system.system == *label);
     let systems: Vec<&SystemReport> = report.worst_first.iter().filter_map(find).collect();
     let title = match systems.as_slice() {
         [only] => format!("{}: {}", only.system, only.headline.says),
         several => overview::systems(several),
     };
-    let page = html! {
+    let (style, script) = (compact(STYLE), compact(SCRIPT));
+    let in_full = room.of(SYSTEMS);
+    html! {
         (DOCTYPE)
         html lang="en" {
             head {
                 meta charset="utf-8";
-                meta http-equiv="Content-Security-Policy" content=(policy());
+                meta http-equiv="Content-Security-Policy" content=(policy(&style, &script));
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 meta name="color-scheme" content="light dark";
                 title { (plain::shown(&title)) }
-                style { (PreEscaped(STYLE)) }
+                style { (PreEscaped(&style)) }
             }
             body {
                 (shapes())
                 main {
-                    @if systems.len() != 1 { (list(&systems)) }
-                    @for (at, system) in systems.iter().enumerate() {
-                        (page_of(report, system, at, changes))
+                    @if systems.len() != 1 { (head::systems(&systems, in_full)) }
+                    @for (number, system) in systems.iter().take(in_full).enumerate() {
+                        (section(&Page::new(report, system, number, room), changes))
                     }
                     (notes::problems(report))
                     (notes::made_from(report))
                 }
-                script { (PreEscaped(SCRIPT)) }
+                script { (PreEscaped(&script)) }
             }
         }
-    };
-    page.into_string()
+    }
+}
+
+/// Style or script without indentation, line breaks, and comments that have a line of their own.
+fn compact(source: &str) -> String {
+    let lines = source.lines().map(str::trim);
+    lines.filter(|line| !line.starts_with("//") && !line.starts_with("/*")).collect()
 }
 
 /// Nothing is fetched, and only our own style and script may run.
-fn policy() -> String {
+fn policy(style: &str, script: &str) -> String {
     let hash = |text: &str| format!("'sha256-{}'", STANDARD.encode(Sha256::digest(text)));
-    format!("default-src 'none'; style-src {}; script-src {}", hash(STYLE), hash(SCRIPT))
+    format!("default-src 'none'; style-src {}; script-src {}", hash(style), hash(script))
 }
 
 /// Shapes that are used many times.
 fn shapes() -> Markup {
     html! {
-        svg width="0" height="0" aria-hidden="true" {
+        svg width="0" height="0" class="defs" aria-hidden="true" {
             defs {
                 pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)" {
                     rect width="1.5" height="6" fill="#c3cad2" class="h" {}
@@ -85,134 +157,39 @@ fn shapes() -> Markup {
                 path id="critical" d="M8 1l7 7-7 7-7-7z" {}
                 path id="warning" d="M8 2l7 12H1z" {}
                 circle id="info" cx="8" cy="8" r="4" {}
-                path id="later" d="M1 5l5 6-5 6" fill="none" stroke-width="2" {}
-                path id="earlier" d="M-1 5l-5 6 5 6" fill="none" stroke-width="2" {}
+                path id="good" d="M2 8l4 4 8-9" fill="none" stroke-width="2" {}
+                path id="later" d="M5 6l4 5-4 5" fill="none" stroke-width="2" {}
+                path id="earlier" d="M-5 6l-4 5 4 5" fill="none" stroke-width="2" {}
             }
         }
     }
 }
 
-/// The headlines of several systems, the worst first.
-fn list(systems: &[&SystemReport]) -> Markup {
+fn section(page: &Page<'_>, changes: &[Changed]) -> Markup {
+    let changes = changes::by_epoch(page.system, changes);
+    let grids = tables::grids(page);
+    let has_rest = grids.iter().any(|grid| grid.rest.is_some());
     html! {
-        h1 {
-            @if systems.is_empty() { "No epoch could be read." }
-            @else { (overview::systems(systems)) }
-        }
-        ul class="systems" {
-            @for (at, system) in systems.iter().enumerate() {
-                @let headline = &system.headline;
-                li {
-                    @match headline.severity {
-                        Some(severity) => (mark(severity)),
-                        None => span class="soft" { @if !headline.complete { "?" } },
-                    }
-                    a href=(format!("#s-{at}")) { (name(&system.system)) }
-                    span { (says(&headline.says)) }
-                }
+        section.moment[page.axis.is_moment()] id=(format!("s-{}", page.number)) {
+            (head::section(page))
+            (story::section(page))
+            (bars::grid(page.system, &page.axis))
+            @if has_rest || !page.system.events.is_empty() { (findings::filter(page.system)) }
+            (findings::section(page, &changes::row(&changes, &page.axis)))
+            // Of one moment, the tables say all that the histories do.
+            @if grids.is_empty() || !page.axis.is_moment() {
+                (histories::servers(page))
+                (histories::services(page))
+            }
+            @if !page.axis.is_moment() { (bars::legend()) }
+            (notes::unproven(page.system))
+            (map::section(page))
+            @for grid in &grids { (tables::section(page, grid)) }
+            (notes::exceptions(page.system))
+            footer {
+                (changes::list(page, &changes))
+                (notes::checks(page))
             }
         }
-    }
-}
-
-fn page_of(report: &Report, system: &SystemReport, at: usize, changes: &[Changed]) -> Markup {
-    let axis = Axis::of(system, at);
-    let changes = changes::by_epoch(system, changes);
-    html! {
-        section id=(format!("s-{at}")) {
-            (head(system, at))
-            (bars::grid(system, &axis))
-            (findings::section(report, system, &axis, &changes::row(&changes, &axis)))
-            (histories::servers(system, &axis))
-            (histories::services(system, &axis))
-            (bars::legend())
-            (changes::list(system, &changes))
-            (notes::unproven(system))
-            (notes::not_seen(system, at))
-            (notes::exceptions(system))
-            (notes::checked(system))
-        }
-    }
-}
-
-fn head(system: &SystemReport, at: usize) -> Markup {
-    let headline = &system.headline;
-    let epochs = count(system.epochs.len(), "epoch", "epochs");
-    let times = match (system.epochs.first(), system.epochs.last()) {
-        (Some(first), Some(last)) => time_range(&first.time, &last.time) + ", ",
-        _ => String::new(),
-    };
-    html! {
-        p class="soft" { b { (name(&system.system)) } " " (times) (epochs) }
-        h2 class="says" { (says(&headline.says)) }
-        @if !headline.also.is_empty() { p class="also" { (says(&headline.also)) } }
-        dl class="facts" { (facts(headline, at)) }
-    }
-}
-
-fn facts(headline: &Headline, at: usize) -> Markup {
-    let fact = |label: &str, value: Markup| html! { div { dt { (label) } dd { (value) } } };
-    let not_seen = html! {
-        @for (at, sentence) in headline.not_seen.iter().enumerate() {
-            @if at > 0 { ". " }
-            (says(&sentence.capitalized()))
-        }
-        @if !headline.complete { ". " a href=(format!("#n-{at}")) { "What that hides" } }
-    };
-    let Some(sure) = &headline.sure else {
-        return html! {
-            (fact("Looked at", says(&headline.looked_at.capitalized())))
-            (fact("Judged", says(&headline.judged.capitalized())))
-            @if !headline.first_step.is_empty() { (fact("Do first", says(&headline.first_step.capitalized()))) }
-            (fact("Not seen", not_seen))
-        };
-    };
-    let sure =
-        html! { b { (capital(&sure.level.replace('_', " "))) } ": " (plain::shown(&sure.because)) };
-    html! {
-        (fact("Since", says(&headline.since.capitalized())))
-        (fact("How sure", sure))
-        (fact("Do first", says(&headline.first_step.capitalized())))
-        (fact("Not seen", not_seen))
-    }
-}
-
-/// A sentence with its names marked.
-fn says(sentence: &Sentence) -> Markup {
-    html! {
-        @for piece in sentence.pieces() {
-            @match piece {
-                Piece::Text(text) => (text),
-                Piece::Name(text) => b { (name(text)) },
-            }
-        }
-    }
-}
-
-/// A name from the recording. `bdi` keeps its direction to itself.
-fn name(text: &str) -> Markup {
-    html! { bdi { (plain::shown(text)) } }
-}
-
-/// The mark of a severity. It differs in shape, too.
-fn mark(severity: Severity) -> Markup {
-    let word = severity.as_str();
-    html! {
-        svg class="mark" width="16" height="16" role="img" aria-label=(word) {
-            use href=(format!("#{word}")) class=(word) fill=(colour(word)) {}
-        }
-    }
-}
-
-/// The colour of a shape where the style does not apply.
-fn colour(word: &str) -> &'static str {
-    match word {
-        "critical" => "#b3261e",
-        "warning" => "#c77700",
-        "info" => "#2d6fb5",
-        "other" => "#cfd6de",
-        "ink" => "#59626e",
-        "line" => "#e2e6ea",
-        _ => "#edf0f3",
     }
 }

@@ -1,13 +1,15 @@
-//! The end of the page: what was not seen, how much was judged, and what it was made from.
+//! The end of the page: what is not confirmed, what the checks could see, and what the report was made from.
 
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use super::{name, says};
-use crate::subject;
+use super::Page;
+use super::inline::{in_full, name, says};
+use crate::page::setting_in_words;
+use crate::{files, subject};
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{BlindSpot, Report, SystemReport};
+use nats_hindsight_analyzer::report::{BlindSpot, CheckTotals, Report, SystemReport};
 use nats_hindsight_analyzer::words::{capital, count, epochs, first_of};
 
 /// Most entries of a list.
@@ -15,38 +17,103 @@ const LISTED: usize = 40;
 /// Most checks that are named together.
 const CHECKS: usize = 4;
 
-/// One row per cause, then the requests by what came instead.
-pub(super) fn not_seen(system: &SystemReport, at: usize) -> Markup {
+/// The line below a list that shows only some of its entries.
+pub(super) fn omitted(total: usize, shown: usize) -> Markup {
+    html! { @if total > shown { p class="soft" { (total - shown) " more in the JSON report" } } }
+}
+
+/// A part for reference, folded behind its title and one line about it.
+pub(super) fn folded(title: &str, summary: &Markup, body: &Markup) -> Markup {
+    html! { details class="note" { summary { b { (title) } " " (summary) } div { (body) } } }
+}
+
+/// How a check came out over the whole recording.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Outcome {
+    Passed,
+    Reported,
+    LackedData,
+    DidNotApply,
+}
+
+impl Outcome {
+    const fn of(check: &CheckTotals) -> Self {
+        match (check.finding, check.unknown, check.ok) {
+            (1.., _, _) => Self::Reported,
+            (_, 1.., _) => Self::LackedData,
+            (_, _, 1..) => Self::Passed,
+            _ => Self::DidNotApply,
+        }
+    }
+}
+
+/// The outcome of every check, and the data that checks lacked.
+pub(super) fn checks(page: &Page<'_>) -> Markup {
+    let system = page.system;
+    let groups = [
+        (Outcome::Passed, "passed"),
+        (Outcome::Reported, "had findings"),
+        (Outcome::LackedData, "lacked some data"),
+        (Outcome::DidNotApply, "had nothing to check"),
+    ];
+    let groups = groups.map(|(outcome, words)| {
+        let checks = system.checks.iter().filter(|check| Outcome::of(check) == outcome);
+        (words, checks.map(verdicts).collect::<Vec<_>>())
+    });
+    let groups = || groups.iter().filter(|(_, checks)| !checks.is_empty());
+    let summary: Vec<String> =
+        groups().map(|(words, checks)| format!("{} {words}", checks.len())).collect();
+    let body = html! {
+        p { (in_full(&system.headline.judged)) }
+        dl { @for (words, checks) in groups() { dt { (capital(words)) } dd { (checks.join(", ")) } } }
+        p class="soft" { "In brackets: the verdicts that were ok / a finding / unknown, one for each subject and epoch." }
+        h4 id=(format!("n-{}", page.number)) { "Missing data" }
+        (missing(system))
+        (unseen(system))
+        (requests(system))
+    };
+    folded("Checks", &html! { (summary.join(", ")) "." }, &body)
+}
+
+fn verdicts(check: &CheckTotals) -> String {
+    let CheckTotals { code, ok, finding, unknown, .. } = check;
+    match Outcome::of(check) {
+        Outcome::DidNotApply => (*code).to_owned(),
+        Outcome::Passed => format!("{code} ({ok})"),
+        _ => format!("{code} ({ok}/{finding}/{unknown})"),
+    }
+}
+
+/// One row for each cause.
+fn missing(system: &SystemReport) -> Markup {
     // Neither a first epoch nor a request that nobody made is a gap in the recording.
     let (others, gaps): (Vec<&BlindSpot>, Vec<&BlindSpot>) =
         system.blind.iter().partition(|blind| !blind.is_gap());
     html! {
-        h3 class="title" id=(format!("n-{at}")) { "Not seen" }
-        @if gaps.is_empty() { p class="wide" { "Nothing that was asked for is missing." } }
+        @if gaps.is_empty() { p { "No check lacked data that was requested." } }
         @else {
-            table class="wide" {
-                tr { th { "cause" } th { "when" } th { "missing" } th { "what to do" } }
+            table class="causes" {
+                tr { th { "Cause" } th { "When" } th { "Unknown" } th { "What to do" } }
                 @for blind in gaps.iter().take(LISTED) {
                     tr {
                         td { (plain::shown(&blind.text)) @if let Some(by) = &blind.by { ": " (name(&subject::name(by))) } }
                         td { (epochs(&blind.epochs)) }
-                        td { (count(blind.judgements, "judgement", "judgements")) " of " (checks(&blind.checks)) }
+                        td { (count(blind.judgements, "verdict", "verdicts")) " of " (codes(&blind.checks)) }
                         td { (plain::shown(&blind.cure)) }
                     }
                 }
             }
-            @if gaps.len() > LISTED { p class="wide soft" { (gaps.len() - LISTED) " more in the JSON report" } }
+            (omitted(gaps.len(), LISTED))
         }
-        @for blind in others {
-            p class="wide soft" { (capital(&blind.text)) " (" (epochs(&blind.epochs)) ")" }
+        @for blind in others.iter().take(LISTED) {
+            p class="soft" { (plain::shown(&capital(&blind.text))) " (" (epochs(&blind.epochs)) ")" }
         }
-        (unseen(system))
-        (requests(system))
+        (omitted(others.len(), LISTED))
     }
 }
 
 /// The first few checks, and how many more there are.
-fn checks(codes: &[&str]) -> String {
+fn codes(codes: &[&str]) -> String {
     let codes: Vec<String> = codes.iter().map(ToString::to_string).collect();
     first_of(&codes, CHECKS)
 }
@@ -55,8 +122,8 @@ fn checks(codes: &[&str]) -> String {
 fn unseen(system: &SystemReport) -> Markup {
     html! {
         @if !system.unseen.is_empty() {
-            p class="wide soft" {
-                "Judged without: "
+            p class="soft" {
+                "Checked without: "
                 @for (at, fact) in system.unseen.iter().take(CHECKS).enumerate() {
                     @if at > 0 { "; " }
                     (fact.facet.replace('_', " ")) " (" (fact.code) ", " (epochs(&fact.epochs)) ")"
@@ -67,6 +134,7 @@ fn unseen(system: &SystemReport) -> Markup {
     }
 }
 
+/// The requests that failed, by what came instead of a reply.
 fn requests(system: &SystemReport) -> Markup {
     let mut gaps: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for row in &system.coverage {
@@ -74,14 +142,10 @@ fn requests(system: &SystemReport) -> Markup {
             gaps.entry(&gap.status).or_default().push(format!("{} {}", row.endpoint, gap.count));
         }
     }
-    let complete = system.coverage.iter().filter(|row| row.gaps.is_empty());
-    let complete: Vec<String> =
-        complete.map(|row| format!("{} {}", row.endpoint, row.asked)).collect();
     html! {
         @for (status, requests) in &gaps {
-            p class="wide soft" { "Requests with " b { (plain::shown(&status.replace('_', " "))) } ": " (plain::shown(&requests.join(", "))) }
+            p class="soft" { "Requests with the outcome " b { (plain::shown(&status.replace('_', " "))) } ": " (plain::shown(&requests.join(", "))) }
         }
-        @if !complete.is_empty() { p class="wide soft" { "Complete: " (plain::shown(&complete.join(", "))) } }
     }
 }
 
@@ -97,25 +161,8 @@ pub(super) fn exceptions(system: &SystemReport) -> Markup {
                         (plain::shown(&exception.reason))
                     }
                 }
-                @if system.exceptions.len() > LISTED { li { (system.exceptions.len() - LISTED) " more in the JSON report" } }
             }
-        }
-    }
-}
-
-pub(super) fn checked(system: &SystemReport) -> Markup {
-    html! {
-        details class="note" {
-            summary { "Checked" }
-            table {
-                tr { th { "check" } th { "subjects" } th { "good" } th { "not good" } th { "not known" } }
-                @for check in &system.checks {
-                    tr {
-                        td { (check.code) } td { (check.subjects) } td { (check.ok) }
-                        td { (check.finding) } td { (check.unknown) }
-                    }
-                }
-            }
+            (omitted(system.exceptions.len(), LISTED))
         }
     }
 }
@@ -124,11 +171,12 @@ pub(super) fn problems(report: &Report) -> Markup {
     html! {
         @if !report.problems.is_empty() {
             h3 class="title" { "Problems with the input" }
-            ul {
+            ul class="wide" {
                 @for problem in report.problems.iter().take(LISTED) {
                     li { (plain::shown(&problem.text)) @if let Some(place) = &problem.where_ { " " span class="soft" { (name(place)) } } }
                 }
             }
+            (omitted(report.problems.len(), LISTED))
         }
     }
 }
@@ -137,31 +185,54 @@ pub(super) fn problems(report: &Report) -> Markup {
 pub(super) fn unproven(system: &SystemReport) -> Markup {
     html! {
         @if !system.unproven.is_empty() {
-            h3 class="title" { "Shown but not proven" }
-            ul {
+            h3 class="title" { "Seen, but not confirmed" }
+            ul class="wide" {
                 @for one in system.unproven.iter().take(LISTED) {
-                    li { (says(&one.says.capitalized())) ". " span class="soft" { "To prove it: " (says(&one.proof)) } }
+                    li { (in_full(&one.says)) " " span class="soft" { "To confirm it: " (says(&one.proof)) } }
                 }
             }
+            (omitted(system.unproven.len(), LISTED))
         }
     }
 }
 
 pub(super) fn made_from(report: &Report) -> Markup {
-    let files = crate::files::listed(&report.inputs);
-    html! {
-        details class="note" {
-            summary { "Made from" }
-            p { "hindsight " (report.tool) ", rules " code { (report.rules) } }
-            table {
-                @for file in files.iter().take(LISTED) {
-                    tr { td { (name(file.path)) } td { (file.state) ": " (plain::shown(&file.outcome.to_string())) } td { code { (file.digest) } } }
-                }
+    let files = files::listed(&report.inputs);
+    let summary = html! {
+        @match files.as_slice() {
+            [only] => (name(only.path.rsplit(['/', '\\']).next().unwrap_or(only.path))),
+            all => (count(all.len(), "file", "files")),
+        }
+        @if let Some(counts) = files::counts(&report.inputs) { " (" (counts) ")" }
+        ", by hindsight " (report.tool) "."
+    };
+    let body = html! {
+        table {
+            @for file in files.iter().take(LISTED) {
+                tr { td { (name(file.path)) } td { (file.state) ": " (plain::shown(&file.outcome.to_string())) } td { code { (file.digest) } } }
             }
-            @if files.len() > LISTED { p class="soft" { (files.len() - LISTED) " more in the JSON report" } }
+        }
+        (omitted(files.len(), LISTED))
+        dl {
+            @for system in report.systems.iter().take(LISTED) { (complete(system, report.systems.len() > 1)) }
+            dt { "Rules" } dd { code { (report.rules) } }
             @if !report.parameters.is_empty() {
-                p { @for (key, value) in &report.parameters { code { (key) "=" (value) } " " } }
+                dt { "Thresholds" }
+                dd { code { @for (key, value) in &report.parameters { (key) "=" (setting_in_words(value)) " " } } }
             }
+        }
+    };
+    folded("Made from", &summary, &body)
+}
+
+/// The endpoints that answered every request, and how many requests that were.
+fn complete(system: &SystemReport, is_named: bool) -> Markup {
+    let rows = system.coverage.iter().filter(|row| row.gaps.is_empty());
+    let rows: Vec<String> = rows.map(|row| format!("{} {}", row.endpoint, row.asked)).collect();
+    html! {
+        @if !rows.is_empty() {
+            dt { "Complete" }
+            dd { @if is_named { b { (name(&system.system)) } ": " } (plain::shown(&rows.join(", "))) }
         }
     }
 }

@@ -1,0 +1,76 @@
+//! The top of a page: the headline, and one line on what the system consists of.
+
+use maud::{Markup, html};
+
+use super::Page;
+use super::inline::{mark, name, says};
+use crate::overview;
+use nats_hindsight_analyzer::plain;
+use nats_hindsight_analyzer::report::{Piece, Sentence, SystemReport};
+use nats_hindsight_analyzer::words::time_range;
+
+/// The headlines of several systems, the worst first. The first `in_full` of them have a section to link to.
+pub(super) fn systems(systems: &[&SystemReport], in_full: usize) -> Markup {
+    html! {
+        h1 {
+            @if systems.is_empty() { "No epoch could be read." }
+            @else { (overview::systems(systems)) }
+        }
+        ul class="systems" {
+            @for (at, system) in systems.iter().take(super::SYSTEMS).enumerate() {
+                @let headline = &system.headline;
+                li {
+                    @match headline.severity {
+                        Some(severity) => (mark(severity, headline.open)),
+                        None => span class="soft" { @if !headline.complete { "?" } },
+                    }
+                    a href=[(at < in_full).then(|| format!("#s-{at}"))] { (name(&system.system)) } " "
+                    span { (says(&headline.says)) }
+                }
+            }
+        }
+        @if systems.len() > in_full {
+            p class="soft" {
+                "This page has room for " (in_full) " of them. To see another, use " code { "--system NAME" } "."
+            }
+        }
+    }
+}
+
+pub(super) fn section(page: &Page<'_>) -> Markup {
+    let system = page.system;
+    let headline = &system.headline;
+    html! {
+        p class="soft" {
+            b { (name(&system.system)) } " "
+            @if let [cluster] = system.overview.clusters.as_slice() {
+                @if !cluster.is_empty() && *cluster != system.system { "cluster " (name(cluster)) ", " }
+            }
+            @if !system.epochs.is_empty() { (time_range(page.start(0), page.end())) }
+        }
+        h2 class="says" { (says(&headline.says)) }
+        @if !headline.also.is_empty() { p class="also" { (says(&headline.also)) } }
+        @if !system.overview.parts.is_empty() {
+            p class="parts" {
+                @for (at, part) in system.overview.parts.iter().enumerate() {
+                    @if at > 0 { " " i aria-hidden="true" { "|" } " " }
+                    (counted(part))
+                }
+            }
+        }
+    }
+}
+
+/// A part of the system line, with the numbers in its words in bold.
+fn counted(part: &Sentence) -> Markup {
+    html! {
+        @for piece in part.pieces() {
+            @match piece {
+                Piece::Name(text) => b { (name(text)) },
+                Piece::Text(text) => @for word in plain::shown(text).split_inclusive([' ', '(']) {
+                    @if word.starts_with(|c: char| c.is_ascii_digit()) { b { (word) } } @else { (word) }
+                },
+            }
+        }
+    }
+}

@@ -6,6 +6,7 @@
 
 pub mod bundles;
 pub mod cases;
+pub mod figures;
 pub mod frames;
 pub mod lattice;
 pub mod made_up;

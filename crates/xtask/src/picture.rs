@@ -8,8 +8,8 @@ use nats_hindsight_testkit::{chromium, hindsight, playwright, workspace_root};
 
 use crate::Outcome;
 
-/// A recording in which much happens.
-const RECORDING: &str = "fixtures/hung-for-long";
+/// A recording with a cause, its effects and a curve.
+const RECORDING: &str = "fixtures/owners-limits";
 
 /// Takes a picture of a page: browser, page, picture.
 const SCRIPT: &str = r#"
@@ -17,7 +17,7 @@ import sys
 from playwright.sync_api import sync_playwright
 with sync_playwright() as playwright:
     browser = playwright.chromium.launch(executable_path=sys.argv[1], args=["--no-sandbox"])
-    page = browser.new_page(viewport={"width": 1280, "height": 800})
+    page = browser.new_page(viewport={"width": 1280, "height": 1100})
     page.goto("file://" + sys.argv[2])
     page.screenshot(path=sys.argv[3])
     browser.close()

@@ -10,7 +10,6 @@ use nats_hindsight_render::{
     csv, github, html, json, jsonl, junit, markdown, prometheus, sarif, text,
 };
 use nats_hindsight_testkit::workspace_root;
-use nats_hindsight_tests::made_up::large;
 use nats_hindsight_tests::recording::Recording;
 use nats_hindsight_tests::verdicts::{RECORDED, judge, recorded};
 use serde_json::Value;
@@ -237,31 +236,6 @@ fn hostile_names_are_inert_in_every_format() {
     }
     let page = html::render(report);
     assert_eq!((page.matches("<script").count(), page.matches("<img").count()), (1, 0));
-}
-
-#[test]
-fn pages_stay_small_and_are_the_same_each_time() {
-    let own = html::render(&recorded("healthy").report);
-    let between =
-        |from: &str, to: &str| own.split_once(from).unwrap().1.split_once(to).unwrap().0.len();
-    assert!(between("<style>", "</style>") + between("<script>", "</script>") < 12 << 10);
-    for (scenario, judged) in RECORDED.iter() {
-        let report = &judged.report;
-        let page = html::render(report);
-        assert_eq!(page, html::render(report));
-        assert!(page.contains("Not seen"), "{scenario}");
-        let findings: usize = report.systems.iter().map(|system| system.findings.len()).sum();
-        // Hostile names are long, and each of their characters is escaped.
-        let each = if scenario == "hostile-names" { 8 << 10 } else { 3 << 10 };
-        let most = (44 << 10) + findings * each;
-        assert!(page.len() < most, "{scenario}: {} bytes, {findings} findings", page.len());
-    }
-}
-
-#[test]
-fn the_page_of_a_large_report_stays_small() {
-    let page = html::render(&large());
-    assert!(page.len() < 1 << 20, "{} bytes", page.len());
 }
 
 /// The schema of SARIF as the source of the crate `serde-sarif` has it.

@@ -31,6 +31,7 @@ mod manual;
 mod mutations;
 mod old_servers;
 mod overview;
+mod page;
 mod parity;
 mod properties;
 mod registry;

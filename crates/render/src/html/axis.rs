@@ -1,5 +1,7 @@
 //! The time axis that findings, servers and services share.
 
+use std::collections::BTreeSet;
+
 use jiff::Timestamp;
 
 use nats_hindsight_analyzer::report::SystemReport;
@@ -31,25 +33,39 @@ impl Axis {
         let time = |text: &str| text.parse::<Timestamp>().map_or(0, Timestamp::as_millisecond);
         let times: Vec<i64> = system.epochs.iter().map(|epoch| time(&epoch.time)).collect();
         let steps: Vec<i64> = times.windows(2).map(|pair| (pair[1] - pair[0]).max(1)).collect();
-        Self { times, grid: format!("grid-{number}"), ..Self::of_steps(&steps) }
+        let pauses: BTreeSet<usize> = system.pauses.iter().map(|pause| pause.after).collect();
+        Self { times, grid: format!("grid-{number}"), ..Self::with_pauses(&steps, &pauses) }
     }
 
     /// The axis of epochs with so many milliseconds between them.
+    #[cfg(test)]
     pub(super) fn of_steps(steps: &[i64]) -> Self {
+        Self::with_pauses(steps, &BTreeSet::new())
+    }
+
+    /// The steps after the epochs in `pauses` show nothing, so together they get at most a fifth of the width.
+    fn with_pauses(steps: &[i64], pauses: &BTreeSet<usize>) -> Self {
         let mut sorted = steps.to_vec();
         sorted.sort_unstable();
         let usual = sorted.get(sorted.len() / 2).copied().unwrap_or(1);
         let longest = usual.saturating_mul(LONGEST_STEP);
+        let mut drawn: Vec<i64> = steps.iter().map(|step| (*step).min(longest)).collect();
+        let recorded = drawn.iter().enumerate().filter(|(at, _)| !pauses.contains(at));
+        let recorded: i64 = recorded.map(|(_, step)| step).sum();
+        let widest = (recorded / 4 / i64::try_from(pauses.len().max(1)).unwrap_or(i64::MAX)).max(1);
+        for (_, step) in drawn.iter_mut().enumerate().filter(|(at, _)| pauses.contains(at)) {
+            *step = widest.min(*step);
+        }
         let mut sums = vec![0];
-        sums.extend(steps.iter().scan(0, |sum, step| {
-            *sum += (*step).min(longest);
+        sums.extend(drawn.iter().scan(0, |sum, step| {
+            *sum += step;
             Some(*sum)
         }));
         let whole = sums.last().copied().unwrap_or_default().max(1) as f64;
         Self {
             at: sums.into_iter().map(|sum: i64| sum as f64 * 100.0 / whole).collect(),
             times: Vec::new(),
-            cut: (0..steps.len()).filter(|at| steps[*at] > longest).collect(),
+            cut: (0..steps.len()).filter(|at| steps[*at] > drawn[*at]).collect(),
             grid: String::new(),
         }
     }
@@ -110,7 +126,7 @@ impl Axis {
         let last = self.epochs() - 1;
         for epoch in 1..last {
             let before = labels.last().map_or(0.0, |label| self.at(*label));
-            if self.at(epoch) - before > 18.0 && 100.0 - self.at(epoch) > 18.0 {
+            if self.at(epoch) - before > 19.0 && 100.0 - self.at(epoch) > 19.0 {
                 labels.push(epoch);
             }
         }
@@ -124,4 +140,22 @@ impl Axis {
 /// A number of percent with at most one decimal.
 pub(super) fn percent(value: f64) -> String {
     format!("{}%", (value * 10.0).round() / 10.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Axis;
+
+    #[test]
+    fn a_pause_leaves_the_room_to_what_was_recorded() {
+        let axis = Axis::with_pauses(&[4_000, 4_000, 20_000], &[2].into());
+        assert_eq!((axis.at, axis.cut), (vec![0.0, 40.0, 80.0, 100.0], vec![2]));
+    }
+
+    #[test]
+    fn every_stretch_is_visible_and_their_number_is_bounded() {
+        let axis = Axis::of_steps(&vec![1; 10_000]);
+        assert_eq!(axis.spans([[5_000, 5_000]]), [(50.0, 50.3)]);
+        assert_eq!(axis.spans((0..5_000).map(|at| [at * 2; 2])).len(), 1);
+    }
 }

@@ -122,7 +122,8 @@ pub(super) fn of_finding(measure: &Measure, word: &str, axis: &Axis) -> Markup {
             @if let Some(limit) = limit {
                 @let y = plot.y(limit.value.0);
                 line x2="100%" y1=(y) y2=(y) class="ink" stroke=(colour("ink")) stroke-width="1.5" stroke-dasharray="5 4" {}
-                text class="limit" x="6" y=(y - 6.0) { (plain::shown(&limit.setting)) " " (measure.unit.words(limit.value)) }
+                @let (x, anchor) = plot.free_side(series, y);
+                text class="limit" x=(x) y=(y - 6.0) text-anchor=(anchor) { (plain::shown(&limit.setting)) " " (measure.unit.words(limit.value)) }
             }
             @if axis.has_dots() {
                 g class=(word) fill=(colour(word)) {
@@ -139,6 +140,16 @@ pub(super) fn of_finding(measure: &Measure, word: &str, axis: &Axis) -> Markup {
 }
 
 impl Plot<'_> {
+    /// Where a label just above this height crosses the fewest points: its place and its anchor.
+    fn free_side(&self, series: &Series, y: f64) -> (&'static str, &'static str) {
+        let points = series.runs.iter().flatten();
+        let near = points.filter(|(_, value)| (y - HEADROOM..y).contains(&self.y(value.0)));
+        let within = |from: f64, to: f64| {
+            near.clone().filter(|(epoch, _)| (from..to).contains(&self.axis.at(*epoch))).count()
+        };
+        if within(0.0, 35.0) > within(65.0, 99.0) { ("98%", "end") } else { ("1%", "start") }
+    }
+
     /// A path with an upright line for each epoch.
     fn grid(&self) -> String {
         (0..self.axis.epochs()).fold(String::new(), |mut path, epoch| {

@@ -6,7 +6,8 @@ use super::inline::{command, in_full, name, says};
 use super::{Page, evidence, measure};
 use crate::subject;
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{Finding, Sentence};
+use nats_hindsight_analyzer::report::{Finding, Piece, Sentence};
+use nats_hindsight_analyzer::words::capital;
 
 /// The place of a finding among those of its row, which share their sentence and why they matter.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -20,9 +21,9 @@ pub(super) fn finding(page: &Page<'_>, finding: &Finding, place: Place) -> Marku
     let why = finding.why.as_deref().filter(|_| place != Place::Further);
     let what = html! {
         p {
-            @if place != Place::Only { b { (name(&subject::name(&finding.subject))) } ": " }
-            // A summary may begin with a name, which keeps its case.
-            (plain::shown(&finding.summary))
+            @if place == Place::Only { (plain::shown(&summary(finding))) }
+            @else { b { (name(&capital(&subject::name(&finding.subject)))) } ": " (plain::shown(&finding.summary)) }
+            @if !finding.summary.ends_with('.') { "." }
         }
         @if let Some(why) = why { h4 { "Why it matters" } p { (says(&Sentence::from(why))) } }
     };
@@ -38,6 +39,20 @@ pub(super) fn finding(page: &Page<'_>, finding: &Finding, place: Place) -> Marku
             (evidence::folded(page, finding))
         }
     }
+}
+
+/// The summary with a capital letter, unless its first word could be a name or a setting.
+fn summary(finding: &Finding) -> String {
+    let first = finding.summary.split(' ').next().unwrap_or_default();
+    let is_word = first.chars().all(|c| c.is_ascii_lowercase());
+    let is_name = finding.subject.short_name() == first
+        || finding
+            .says
+            .pieces()
+            .iter()
+            .any(|piece| matches!(piece, Piece::Name(name) if name.starts_with(first)))
+        || finding.details.to_string().contains(&format!("\"{first}\""));
+    if is_word && !is_name { capital(&finding.summary) } else { finding.summary.clone() }
 }
 
 fn steps(finding: &Finding) -> Markup {

@@ -103,7 +103,7 @@ fn evidence(page: &Page<'_>, finding: &Finding) -> Markup {
                     td { (plain::shown(&fact.endpoint)) " of " (name(&fact.source)) }
                     td {
                         @if let Some(place) = &fact.where_ { (name(place)) }
-                        @else { (second_beside(page.start(fact.epoch), page.end())) }
+                        @else { (second_beside(page.start(fact.epoch), page.system.end())) }
                     }
                 }
             }

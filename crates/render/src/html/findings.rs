@@ -3,14 +3,14 @@
 use maud::{Markup, html};
 
 use super::details::{self, Place};
-use super::inline::{mark, name, says};
+use super::inline::{mark, name, opening, says};
 use super::{Page, bars, notes};
-use crate::subject;
+use crate::{overview, subject};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{
     Event, EventRow, Finding, Line, Sentence, Severity, SystemReport,
 };
-use nats_hindsight_analyzer::words::{self, count, is_unknown, known, minute_beside, second};
+use nats_hindsight_analyzer::words::{self, count, known, second};
 
 /// Most rows; further ones are counted.
 const ROWS: usize = 300;
@@ -67,7 +67,7 @@ pub(super) fn section<'a>(page: &Page<'a>, changes: &Markup) -> Markup {
                 details class="more" {
                     summary {
                         (count(infos.len(), "note or suggestion", "notes and suggestions")) " "
-                        span { (says(&preview(&infos))) }
+                        span { (says(&opening(&preview(&infos)))) }
                     }
                     (closed(&infos))
                 }
@@ -148,7 +148,7 @@ pub(super) fn filter(system: &SystemReport) -> Markup {
 fn draw(page: &Page<'_>, row: &Row<'_>, in_full: usize, starts_open: bool) -> Markup {
     let Row { findings, line, is_effect } = row;
     let first = findings.iter().map(|finding| finding.opened.moment.time.as_str()).min();
-    let until = line.until.as_ref().map_or(page.end(), |until| until.time.as_str());
+    let until = line.until.as_ref().map_or(page.system.end(), |until| until.time.as_str());
     let further = findings.get(in_full..).unwrap_or_default();
     let named = page.room.of(NAMED);
     let place = |at: usize| match (at, findings.len()) {
@@ -164,12 +164,12 @@ fn draw(page: &Page<'_>, row: &Row<'_>, in_full: usize, starts_open: bool) -> Ma
             summary class="row" {
                 (mark(line.severity, line.open && !line.momentary))
                 span class=[is_effect.then_some("effect")] {
-                    (says(&line.says))
+                    @if *is_effect { (says(&line.says)) } @else { (says(&opening(&line.says))) }
                     @if line.times > 1 { span class="soft" { " ×" (line.times) } }
                 }
                 (bars::finding(page.system, line, &page.axis))
                 " " span class="soft" {
-                    @if page.axis.is_moment() { (first_command(findings)) } @else { (when(line, page.end())) }
+                    @if page.axis.is_moment() { (first_command(findings)) } @else { (when(line, page.system)) }
                 }
             }
             @for (at, finding) in findings.iter().take(in_full).enumerate() {
@@ -195,19 +195,10 @@ fn first_command(findings: &[&Finding]) -> Markup {
     html! { @if let Some(run) = reading { code { (run.line()) } } }
 }
 
-/// When it happened, last ended, was last seen, or last began if it is open.
-fn when(line: &Line, end: &str) -> Markup {
-    html! {
-        @match (&line.until, &line.last_seen) {
-            _ if is_unknown(&line.since.time) => { @if line.until.is_some() { "resolved" } }
-            _ if line.momentary => { "at " (minute_beside(&line.since.time, end)) }
-            (Some(until), _) => { "until " (minute_beside(&until.time, end)) }
-            (None, Some(seen)) => { "last seen at " (minute_beside(&seen.time, end)) }
-            (None, None) => {
-                b { "since" } " " @if line.last_good.is_none() { "≤ " } (minute_beside(&line.since.time, end))
-            }
-        }
-    }
+/// When it happened, began or ended, short enough for its column.
+fn when(line: &Line, system: &SystemReport) -> Markup {
+    let words = overview::when(line, system).replace("at or before", "≤");
+    html! { @if let Some(time) = words.strip_prefix("since") { b { "since" } (time) } @else { (words) } }
 }
 
 /// What the filter looks at besides the sentence of a row, in lower case: its check and its first subjects.

@@ -7,7 +7,6 @@ use super::inline::{mark, name, says};
 use crate::overview;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Piece, Sentence, SystemReport};
-use nats_hindsight_analyzer::words::time_range;
 
 /// The headlines of several systems, the worst first. The first `in_full` of them have a section to link to.
 pub(super) fn systems(systems: &[&SystemReport], in_full: usize) -> Markup {
@@ -40,13 +39,14 @@ pub(super) fn systems(systems: &[&SystemReport], in_full: usize) -> Markup {
 pub(super) fn section(page: &Page<'_>) -> Markup {
     let system = page.system;
     let headline = &system.headline;
+    let recorded = overview::recorded(system);
     html! {
         p class="soft" {
-            b { (name(&system.system)) } " "
-            @if let [cluster] = system.overview.clusters.as_slice() {
-                @if !cluster.is_empty() && *cluster != system.system { "cluster " (name(cluster)) ", " }
-            }
-            @if !system.epochs.is_empty() { (time_range(page.start(0), page.end())) }
+            @if let Some(time) = recorded.strip_prefix(&format!("{}, ", system.system)) {
+                b { (name(&system.system)) } " " (time)
+            } @else if page.report.systems.len() > 1 {
+                b { (name(&system.system)) } " " (recorded)
+            } @else { (recorded) }
         }
         h2 class="says" { (says(&headline.says)) }
         @if !headline.also.is_empty() { p class="also" { (says(&headline.also)) } }

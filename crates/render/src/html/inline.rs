@@ -44,7 +44,7 @@ pub(super) fn in_full(sentence: &Sentence) -> Markup {
 }
 
 /// The sentence with a capital letter, unless it begins with the name of a setting such as `max_payload`.
-fn opening(sentence: &Sentence) -> Sentence {
+pub(super) fn opening(sentence: &Sentence) -> Sentence {
     let text = sentence.to_string();
     let is_setting = text.split(' ').next().is_some_and(|word| word.contains('_'));
     if is_setting { sentence.clone() } else { sentence.capitalized() }

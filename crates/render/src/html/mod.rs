@@ -64,14 +64,9 @@ impl<'a> Page<'a> {
         self.system.epochs.get(epoch).map_or("", |epoch| epoch.time.as_str())
     }
 
-    /// When the last epoch began.
-    fn end(&self) -> &str {
-        self.start(self.axis.epochs() - 1)
-    }
-
     /// The time of an epoch, with its date if the recording ends on another day.
     fn time(&self, epoch: usize) -> String {
-        minute_beside(self.start(epoch), self.end())
+        minute_beside(self.start(epoch), self.system.end())
     }
 
     /// ` at 18:42:27`: the moment that map and tables show, if the recording has more than one.

@@ -14,8 +14,9 @@ pub(super) fn section(page: &Page<'_>) -> Markup {
     // A report of an earlier release has no story, but its headline says some of the same.
     let earlier = (*story == Story::default()).then(|| of_headline(headline));
     let story = earlier.as_ref().unwrap_or(story);
+    let cause = if story.effect.is_empty() { "Problem" } else { "Cause" };
     let parts = [
-        (if earlier.is_some() { "When" } else { "Cause" }, &story.cause),
+        (if earlier.is_some() { "When" } else { cause }, &story.cause),
         ("Effect", &story.effect),
         ("Also", &story.also),
         (if page.axis.is_moment() { "State" } else { "At the end" }, &story.at_end),
@@ -49,7 +50,7 @@ pub(super) fn section(page: &Page<'_>) -> Markup {
             }
         }
         textarea readonly hidden rows="16" cols="80" aria-label="The summary as text" {
-            (text::overview(page.report, false, 80))
+            (text::first_screen(page.report, page.system))
         }
         (basis(page, &story.sources))
     }

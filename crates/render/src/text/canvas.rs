@@ -130,8 +130,7 @@ impl Canvas {
         let note = plain::shown(&notes.collect::<Vec<_>>().join(", "));
         let note = if note.is_empty() { note } else { format!("({note})") };
         let used = indent + plain::width(&line) + plain::width(&note);
-        let space =
-            self.columns.checked_sub(used).filter(|space| *space > 0 && !note.is_empty());
+        let space = self.columns.checked_sub(used).filter(|space| *space > 0 && !note.is_empty());
         if space.is_none() {
             self.wrapped(indent, Tone::Faint, &note);
         }

@@ -3,15 +3,25 @@
 use std::path::Path;
 use std::process::{Command, Output};
 
+use nats_hindsight_analyzer::report::Report;
 use nats_hindsight_render::html;
 use nats_hindsight_testkit::{chromium, hindsight, playwright, workspace_root};
-use nats_hindsight_tests::made_up::large;
+use nats_hindsight_tests::figures::{largest, with_every_name};
 
 const SCRIPT: &str = include_str!("page.py");
 
 /// Recordings whose pages are looked at: nothing wrong, one finding, over, open, and hostile names.
 const PAGES: [&str; 6] =
     ["healthy", "rolling-upgrade", "hung-server", "hung-for-long", "clean-stop", "hostile-names"];
+
+/// The same for curves, gateways, leaf nodes, and one archive.
+const WITH_FIGURES: [&str; 4] =
+    ["owners-limits", "supercluster", "leaf-nodes", "bundles/healthy/epoch-000.zip"];
+
+/// A name that tries to be markup, turns the direction of text, and is too long for any line.
+fn hostile() -> String {
+    format!("</textarea></title>\"'><img src=x onerror=alert(1)>`\u{202e}{}", "W".repeat(200))
+}
 
 /// What the accepted pictures show. They are about layout, and a new check should not change them.
 const PICTURED: [&str; 2] = [
@@ -21,7 +31,7 @@ const PICTURED: [&str; 2] = [
 
 /// Writes the report of a recording into a folder.
 fn write_page(fixture: &str, folder: &Path, checks: &[&str]) {
-    let page = folder.join(format!("{fixture}.html"));
+    let page = folder.join(Path::new(fixture).file_name().unwrap()).with_extension("html");
     let mut command = Command::new(hindsight().unwrap());
     command.current_dir(workspace_root()).arg("analyze").arg(format!("fixtures/{fixture}"));
     let report = format!("html={}", page.display());
@@ -34,10 +44,22 @@ fn write_page(fixture: &str, folder: &Path, checks: &[&str]) {
 fn run(tests: &str) -> Output {
     let folder = tempfile::tempdir().unwrap();
     let checks: &[&str] = if tests == "pictures" { &PICTURED } else { &[] };
-    for fixture in PAGES {
+    // A page is only made for the functions that open it.
+    let functions = SCRIPT.split("\ndef test_").filter(|function| function.starts_with(tests));
+    let functions: String = functions.collect();
+    let is_opened = |page: &str| {
+        let name = Path::new(page).file_stem().unwrap().to_str().unwrap();
+        functions.contains("PAGES") || functions.contains(&format!("\"{name}\""))
+    };
+    for fixture in PAGES.into_iter().chain(WITH_FIGURES).filter(|page| is_opened(page)) {
         write_page(fixture, folder.path(), checks);
     }
-    std::fs::write(folder.path().join("large.html"), html::render(&large())).unwrap();
+    let made_up: [(&str, fn() -> Report); 2] =
+        [("large", largest), ("every-name", || with_every_name("owners-limits", &hostile()))];
+    for (name, report) in made_up.into_iter().filter(|(name, _)| is_opened(name)) {
+        std::fs::write(folder.path().join(format!("{name}.html")), html::render(&report()))
+            .unwrap();
+    }
     let mut command = Command::new(playwright().unwrap());
     command.arg("-c").arg(SCRIPT).arg(chromium().unwrap()).arg(folder.path()).arg(tests);
     command.arg(workspace_root().join("tests/pictures"));
@@ -77,7 +99,27 @@ fn the_pointer_shows_the_time_below_it() {
     passes("pointer");
 }
 
-/// 300 findings, 500 servers, 10,000 epochs.
+#[test]
+fn the_story_has_steps_with_commands_and_one_button_copies_it() {
+    passes("story");
+}
+
+#[test]
+fn a_curve_stands_on_the_shared_axis_against_its_limit() {
+    passes("curve");
+}
+
+#[test]
+fn the_map_joins_clusters_and_leaf_nodes() {
+    passes("map");
+}
+
+#[test]
+fn tables_show_limits_and_lead_to_findings() {
+    passes("tables");
+}
+
+/// 300 findings, 500 servers, 10,000 streams, 10,000 epochs.
 #[test]
 fn a_large_page_is_quick_and_folds() {
     passes("large");

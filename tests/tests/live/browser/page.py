@@ -5,6 +5,7 @@ Runs every function whose name starts with `test_PREFIX`.
 
 import base64
 import os
+import re
 import sys
 from pathlib import Path
 
@@ -28,7 +29,7 @@ def overflow(page):
 
 def test_layout_widths_and_requests(browser):
     for file in PAGES:
-        for width in (400, 1400):
+        for width in (390, 1000, 1400):
             page = browser.new_page(viewport={"width": width, "height": 900})
             requests, errors = [], []
             page.on("request", lambda request: requests.append(request.url))
@@ -38,6 +39,7 @@ def test_layout_widths_and_requests(browser):
             assert overflow(page) == 0, f"{file.name} is {overflow(page)} px too wide at {width}"
             for button in page.locator(".all").all():
                 button.click()
+            page.evaluate("document.querySelectorAll('details').forEach((one) => (one.open = true))")
             assert overflow(page) == 0, f"{file.name} is too wide at {width} when all is open"
             assert requests == [file.as_uri()], requests
             assert not errors, errors
@@ -64,19 +66,47 @@ def test_plain_under_a_policy_that_blocks_script_and_style(browser):
     page.route("http://report.test/*", lambda route: route.fulfill(body=body, headers=headers))
     page.goto("http://report.test/")
     text = page.locator("body").inner_text()
-    for wanted in ("billing was down", "Do first", "Not seen", "until"):
+    for wanted in ("billing", "What happened", "What to do", "Not seen", "until", "Servers", "Subscriptions"):
         assert wanted in text, f"{wanted} is missing:\n{text}"
+    assert "Copy as text" not in text and not page.locator("textarea").is_visible()
     assert page.locator("svg.bar rect").count() > 20
     box = page.locator("summary svg.bar").first.bounding_box()
     assert box and box["width"] > 200, box
     page.close()
 
 
+def test_plain_without_script_the_figures_are_there(browser):
+    context = browser.new_context(java_script_enabled=False)
+    page = context.new_page()
+    page.goto(url("owners-limits"))
+    for part in (".story .command", ".curve", ".table", ".spark", ".gauge"):
+        assert page.locator(part).first.is_visible(), f"{part} needs the script"
+    for part in (".copy", ".filter", "textarea"):
+        assert not page.locator(part).is_visible(), f"{part} does nothing without the script"
+    context.close()
+
+
 def test_hostile_names_are_text(browser):
+    for name in ("hostile-names", "every-name"):
+        assert_inert(browser, name)
+    page = browser.new_page()
+    page.goto(url("every-name"))
+    for part in (".command code", ".part", ".map .chip", ".box header", ".table td", "textarea"):
+        texts = page.locator(part).all_text_contents()
+        assert any("<img src=x" in text for text in texts), f"{part} lacks the name"
+    page.close()
+
+
+def assert_inert(browser, name):
     page = browser.new_page()
     dialogs = []
     page.on("dialog", lambda dialog: dialogs.append(dialog.message))
-    page.goto(url("hostile-names"))
+    page.goto(url(name))
+    assert page.locator("[style], [onerror]").count() == 0
+    words = page.locator("[id], [class]").evaluate_all(
+        "all => all.map((one) => one.id + (one.getAttribute('class') ?? ''))"
+    )
+    assert all(re.fullmatch("[a-z0-9 -]*", word) for word in words), words
     assert page.locator("script").count() == 1
     assert page.locator("img, iframe, object, embed, link, base").count() == 0
     links = page.locator("a").evaluate_all("all => all.map((one) => one.getAttribute('href'))")
@@ -91,7 +121,7 @@ def test_hostile_names_are_text(browser):
 
 def rows(page):
     return page.locator(".finding").evaluate_all(
-        "all => all.filter((row) => !row.hidden).map((row) => row.querySelector('summary').innerText)"
+        "all => all.filter((row) => !row.hidden).map((row) => row.querySelector('summary').textContent)"
     )
 
 
@@ -117,16 +147,143 @@ def test_filter_address_and_keys(browser):
     page.locator("button[data-q=critical]").click()
     assert "critical" in page.url and 0 < len(rows(page)) < len(every)
     page.keyboard.press("Escape")
-    for row in range(len(every)):
+    stops = page.locator(".findings :is(.finding, .more)>summary").all_text_contents()
+    assert set(every) <= set(stops)
+    for stop in stops:
         page.keyboard.press("j")
-        focused = page.evaluate("document.activeElement.innerText")
-        assert focused == every[row], f"j reaches {focused} and not {every[row]}"
+        focused = page.evaluate("document.activeElement.textContent")
+        assert focused == stop, f"j reaches {focused} and not {stop}"
         outline = page.evaluate("getComputedStyle(document.activeElement).outlineStyle")
         assert outline != "none", "the focus is not visible"
-    page.keyboard.press("Enter")
-    assert page.evaluate("document.activeElement.parentElement.open"), "Enter opens a row"
+        if stop not in every or stop == stops[-1]:
+            page.keyboard.press("Enter")
+            assert page.evaluate("document.activeElement.parentElement.open"), "Enter opens a row or a fold"
     page.keyboard.press("k")
-    assert page.evaluate("document.activeElement.innerText") == every[-2]
+    assert page.evaluate("document.activeElement.textContent") == stops[-2]
+    page.close()
+
+
+def test_filter_searches_tables(browser):
+    page = browser.new_page()
+    page.goto(url("owners-limits"))
+    every = table_rows(page, "Streams")
+    page.locator(".filter input").fill("ledger")
+    assert table_rows(page, "Streams") == ["LEDGER"]
+    assert not table(page, "Accounts").is_visible(), "a table without a match is left out"
+    page.locator(".filter input").fill("critical")
+    assert "ORDERS" in table_rows(page, "Streams") and "PROMISED" not in table_rows(page, "Streams")
+    page.locator(".filter input").fill("no-such-name")
+    assert page.locator("output").inner_text() == "No match"
+    page.keyboard.press("Escape")
+    assert table_rows(page, "Streams") == every
+    page.close()
+
+
+def test_story_and_copy(browser):
+    # The clipboard API; a browser without it; and one that refuses it.
+    for prelude in ("", "delete Navigator.prototype.clipboard", "Clipboard.prototype.writeText = () => Promise.reject()"):
+        page = browser.new_page()
+        page.add_init_script(prelude)
+        page.goto(url("owners-limits"))
+        assert "a3" in page.locator(".story dd").first.inner_text()
+        assert 1 <= page.locator(".steps li").count() <= 3
+        command = page.locator(".steps .command").first
+        assert command.inner_text().split()[:2] == ["Check", "nats"] and "account" in command.inner_text()
+        line, headline = command.locator("code").inner_text(), page.locator("h2").inner_text()
+        page.locator(".filter input").fill(f"something else {len(prelude)}")
+        page.keyboard.press("Control+a")
+        page.keyboard.press("Control+x")
+        page.get_by_role("button", name="Copy as text").click()
+        page.get_by_role("button", name="Copied").wait_for()
+        assert not page.locator("textarea").is_visible()
+        page.goto("data:text/html,<textarea></textarea>")
+        page.locator("textarea").press("Control+v")
+        copied = " ".join(page.locator("textarea").input_value().split())
+        assert copied.startswith(headline) and line in copied, f"{prelude}: {copied}"
+        page.close()
+
+
+def test_story_stays_selected_if_nothing_may_copy(browser):
+    page = browser.new_page()
+    page.add_init_script("delete Navigator.prototype.clipboard; document.execCommand = () => false")
+    page.goto(url("owners-limits"))
+    page.locator(".copy").click()
+    assert page.locator("textarea").is_visible() and page.locator(".copy").inner_text() == "Copy as text"
+    assert page.locator("textarea").evaluate("one => one.selectionEnd - one.selectionStart === one.value.length")
+    page.close()
+
+
+def middle(locator):
+    box = locator.bounding_box()
+    return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+
+
+def test_curve_against_its_limit(browser):
+    for width in (390, 1280):
+        page = browser.new_page(viewport={"width": width, "height": 900})
+        page.goto(url("owners-limits"))
+        assert page.locator(".finding[open]").count() == 1, "only the first finding starts open"
+        body = page.locator(".finding[open] .body").first
+        curve = body.locator(".curve")
+        dots, epochs = [[middle(dot) for dot in of.locator("circle").all()] for of in (curve, page.locator(".lane"))]
+        assert len(dots) == len(epochs) == 5
+        assert all(abs(dot[0] - epoch[0]) < 1.5 for dot, epoch in zip(dots, epochs)), (dots, epochs)
+        limit = middle(curve.locator("line[stroke-dasharray]"))[1]
+        assert dots[0][1] > limit > dots[-1][1], "the storage begins below its limit and ends above it"
+        assert curve.locator(".limit").text_content() == "max_file_store 1 MiB"
+        assert curve.locator(".trace").get_attribute("d").count("M") == 2, "no line crosses the pause"
+        assert body.locator(".last strong").inner_text() == "1.1 MiB"
+        assert "Why it matters" in body.inner_text() and not body.locator(".evidence table").first.is_visible()
+        page.close()
+
+
+def test_map_of_gateways_and_leaf_nodes(browser):
+    page = browser.new_page(viewport={"width": 1280, "height": 900})
+    page.goto(url("supercluster"))
+    first, second = (page.locator(".map .box").nth(at).bounding_box() for at in (0, 1))
+    link = page.locator(".chain>.link").first
+    box = link.bounding_box()
+    assert "gateway" in link.inner_text()
+    assert abs(box["x"] - first["x"] - first["width"]) < 1 and abs(box["x"] + box["width"] - second["x"]) < 1
+    page.goto(url("leaf-nodes"))
+    assert "leaf" in page.locator(".map .leaf .link").first.inner_text()
+    assert page.locator(".map .leaf .chip").first.is_visible()
+    page.goto(url("owners-limits"))
+    assert page.locator(".map").count() == 0, "one cluster without leaf nodes needs no map"
+    page.close()
+
+
+def table(page, title):
+    return page.locator(".table", has=page.locator("h3", has_text=title))
+
+
+def table_rows(page, title):
+    names = table(page, title).locator("tbody>tr:first-child>td:nth-child(2)")
+    return names.evaluate_all("all => all.filter((one) => one.checkVisibility()).map((one) => one.innerText)")
+
+
+def test_tables_with_limits_and_findings(browser):
+    page = browser.new_page(viewport={"width": 1280, "height": 900})
+    page.goto(url("owners-limits"))
+    assert table_rows(page, "Servers")[0].startswith("a3"), "the server with a critical finding is first"
+    full = table(page, "Servers").locator("tbody").first
+    assert "1.1 MiB of 1 MiB" in full.inner_text() and full.locator(".spark").count() > 0
+    assert full.locator(".gauge .critical").get_attribute("width") == "100%"
+    assert table(page, "Streams").locator("tbody", has_text="CROWD").locator(".nested").count() == 2
+    for link in page.locator(".table a").all():
+        link.click()
+        page.locator(f"[id='{link.get_attribute('href')[1:]}']").wait_for()
+    page.close()
+
+
+def test_tables_of_one_archive_have_no_time(browser):
+    page = browser.new_page()
+    page.goto(url("epoch-000"))
+    assert page.locator("h3", has_text="What looks good").is_visible()
+    assert page.locator(".bar, .curve, .spark, .legend, .map").count() == 0
+    assert sorted(table_rows(page, "Streams")) == ["EVENTS", "ORDERS"]
+    text = page.locator("body").inner_text()
+    assert "What changed" not in text and "verdict" not in text and "ACCOUNTZ" not in text, text
     page.close()
 
 
@@ -154,6 +311,11 @@ def test_large_page(browser):
     assert 0 < visible <= 50, f"{visible} rows stand open"
     assert page.locator(".more>summary").first.is_visible()
     assert page.locator("svg.bar").count() < 600, "servers that are alike share a row"
+    assert page.locator(".map .link").count() == 2, "only the broken gateway and leaf connection are drawn"
+    assert len(table_rows(page, "Streams")) == 29
+    page.locator(".filter input").fill("copy-77")
+    assert [name[-7:] for name in table_rows(page, "Streams")] == ["copy-77"], "the filter searches folded rows"
+    assert "searches only the 100" in table(page, "Streams").inner_text()
     page.locator(".filter input").fill("mailer-20")
     found = page.locator(".finding:not([hidden])")
     assert found.count() > 0 and found.first.is_visible(), "a filter opens what is folded"
@@ -186,11 +348,11 @@ def test_contrast_of_text_and_marks(browser):
             a, b = sorted((page.evaluate(LUMINANCE, colour) for colour in colours), reverse=True)
             return (a + 0.05) / (b + 0.05)
 
-        assert page.locator("h3", has_text="Not seen").count() == 1
+        assert page.locator(".basis", has_text="Not seen").count() == 1
         for selector in ("body", ".soft", "dt", "a"):
             assert ratio(selector, "color") >= 5, f"{scheme} {selector}: {ratio(selector, 'color'):.1f}"
         for word in ("critical", "warning", "info"):
-            mark = ratio(f"summary .mark .{word}", "fill")
+            mark = ratio(f"button .mark .{word}", "fill")
             assert mark >= 3.3, f"{scheme} {word}: {mark:.1f}"
         page.close()
 
@@ -202,10 +364,11 @@ def test_grey_and_print(browser):
         "all => [...new Set(all.map((one) => one.getAttribute('href')))]"
     )
     assert len(shapes) == 3, "each severity has a shape of its own"
-    page.locator("summary.row").first.click()
+    page.locator("summary.row").nth(1).click()
     page.emulate_media(media="print")
     assert not page.locator(".filter").first.is_visible(), "the filter is not printed"
-    assert page.locator(".body").first.is_visible(), "what is open is printed"
+    assert not page.locator(".copy").is_visible(), "the button is not printed"
+    assert page.locator(".finding").nth(1).locator(".body").first.is_visible(), "what is open is printed"
     page.close()
 
 

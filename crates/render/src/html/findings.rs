@@ -197,7 +197,7 @@ fn first_command(findings: &[&Finding]) -> Markup {
 
 /// When it happened, began or ended, short enough for its column.
 fn when(line: &Line, system: &SystemReport) -> Markup {
-    let words = overview::when(line, system).replace("at or before", "≤");
+    let words = overview::when(line, system, |time| format!("≤ {time}"));
     html! { @if let Some(time) = words.strip_prefix("since") { b { "since" } (time) } @else { (words) } }
 }
 

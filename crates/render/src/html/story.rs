@@ -16,7 +16,8 @@ pub(super) fn section(page: &Page<'_>) -> Markup {
     let story = earlier.as_ref().unwrap_or(story);
     let cause = if story.effect.is_empty() { "Problem" } else { "Cause" };
     let parts = [
-        (if earlier.is_some() { "When" } else { cause }, &story.cause),
+        (cause, &story.cause),
+        ("When", &story.began),
         ("Effect", &story.effect),
         ("Also", &story.also),
         (if page.axis.is_moment() { "State" } else { "At the end" }, &story.at_end),
@@ -64,7 +65,7 @@ fn of_headline(headline: &Headline) -> Story {
         finding: None,
     });
     Story {
-        cause: headline.since.clone(),
+        began: headline.since.clone(),
         doubt: doubt.map(|sure| Sentence::from(&*sure.because)).unwrap_or_default(),
         sources: headline.looked_at.clone(),
         steps: step.into_iter().collect(),

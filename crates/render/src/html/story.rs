@@ -19,9 +19,10 @@ pub(super) fn section(page: &Page<'_>) -> Markup {
         (cause, &story.cause),
         ("When", &story.began),
         ("Effect", &story.effect),
-        ("Also", &story.also),
         (if page.axis.is_moment() { "State" } else { "At the end" }, &story.at_end),
         ("Uncertain", &story.doubt),
+        // Last, because all parts above are about one event and refer to it as "it".
+        ("Also", &story.also),
     ];
     let parts: Vec<_> = parts.into_iter().filter(|(_, sentence)| !sentence.is_empty()).collect();
     let has_left = !parts.is_empty() || !story.good.is_empty();

@@ -120,6 +120,7 @@ pub fn subject_name(subject: &Subject) -> String {
         }
         Subject::Account { account_id, .. } => account_id.to_string(),
         Subject::MetaGroup { domain } => format!("meta group {domain}").trim_end().to_owned(),
+        Subject::Other => String::new(),
     }
 }
 
@@ -175,18 +176,7 @@ fn blind_spots(unknown: &Unknown) -> Vec<BlindSpot> {
 
 /// Kind of a subject as checks declare it: `cluster`, `leaf node`.
 pub fn subject_kind(subject: &Subject) -> &'static str {
-    match subject {
-        Subject::Cluster { .. } => "cluster",
-        Subject::Server { .. } => "server",
-        Subject::LeafNode { .. } => "leaf node",
-        Subject::Service { .. } => "service",
-        Subject::User { .. } => "user",
-        Subject::Gateway { .. } => "gateway",
-        Subject::Stream { .. } => "stream",
-        Subject::Consumer { .. } => "consumer",
-        Subject::Account { .. } => "account",
-        Subject::MetaGroup { .. } => "meta group",
-    }
+    subject.kind()
 }
 
 /// The entries of one check.

@@ -53,7 +53,7 @@ pub(crate) enum Command {
     Watch(Box<WatchArgs>),
     /// Wait until a deployment has arrived, or say why not.
     Gate(Box<GateArgs>),
-    /// Judge recordings: what was wrong, since when, and how sure that is.
+    /// Judge recordings: what was wrong, since when, and how sure that is. Also opens a saved JSON report.
     Analyze(Box<AnalyzeArgs>),
     /// Show what a recording contains, whether it is complete, and which checks it lacks data for.
     Inspect(InspectArgs),

@@ -20,6 +20,9 @@ pub(crate) enum CliError {
     /// No input could be opened.
     #[error(transparent)]
     Intake(#[from] IntakeError),
+    /// A saved report cannot be used.
+    #[error("{0}")]
+    Report(String),
     /// The engine could not start.
     #[error(transparent)]
     Engine(#[from] EngineError),
@@ -56,7 +59,7 @@ impl CliError {
     pub(crate) fn code(&self) -> u8 {
         match self {
             broken if broken.is_broken_pipe() => 0,
-            Self::Intake(_) => 3,
+            Self::Intake(_) | Self::Report(_) => 3,
             Self::Usage(_) | Self::Settings(_) | Self::Engine(_) | Self::Write { .. } => 2,
         }
     }

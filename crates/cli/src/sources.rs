@@ -27,7 +27,7 @@ impl SourceArgs {
     }
 }
 
-fn limits(args: &SourceArgs) -> Result<Limits, CliError> {
+pub(crate) fn limits(args: &SourceArgs) -> Result<Limits, CliError> {
     let mut limits = Limits::default();
     for given in &args.limit {
         let parts = given.split_once('=');
@@ -54,6 +54,11 @@ pub(crate) fn open_paths(paths: &[OsString]) -> Result<Intake, CliError> {
 }
 
 fn open_within(paths: &[OsString], limits: &Limits) -> Result<Intake, CliError> {
+    open_sources(&named(paths, limits)?, limits)
+}
+
+/// The sources that paths name. Standard input is read here.
+pub(crate) fn named(paths: &[OsString], limits: &Limits) -> Result<Vec<Source>, CliError> {
     let piped = paths.iter().filter(|path| *path == "-").count();
     if piped > 1 {
         return Err(CliError::Usage("`-` is standard input and can be given only once".into()));
@@ -65,10 +70,13 @@ fn open_within(paths: &[OsString], limits: &Limits) -> Result<Intake, CliError> 
             .into(),
         ));
     }
-    let sources: Vec<Source> =
-        paths.iter().map(|path| Source::from_argument(path, limits)).collect::<Result<_, _>>()?;
+    Ok(paths.iter().map(|path| Source::from_argument(path, limits)).collect::<Result<_, _>>()?)
+}
+
+/// Opens sources as recordings.
+pub(crate) fn open_sources(sources: &[Source], limits: &Limits) -> Result<Intake, CliError> {
     let progress = Progress::bytes("reading");
-    Ok(intake::open(&sources, limits, &|done, total| progress.show(done, total))?)
+    Ok(intake::open(sources, limits, &|done, total| progress.show(done, total))?)
 }
 
 /// The message if there is no epoch. `found` is the number of inputs and problems.

@@ -167,7 +167,10 @@ fn path(system: &str, subject: &Subject) -> String {
         | Subject::User { account, .. }
         | Subject::Stream { account, .. } => account.as_str(),
         Subject::Consumer { stream, .. } => stream.as_str(),
-        Subject::Cluster { .. } | Subject::LeafNode { .. } | Subject::MetaGroup { .. } => "",
+        Subject::Cluster { .. }
+        | Subject::LeafNode { .. }
+        | Subject::MetaGroup { .. }
+        | Subject::Other => "",
     };
     let parts = [system, subject.kind(), owner, subject.short_name()];
     let parts: Vec<String> =

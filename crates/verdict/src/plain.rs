@@ -61,7 +61,9 @@ pub fn cut(text: &str, columns: usize) -> String {
     }
     let room = columns.saturating_sub(1);
     let mut head = String::new();
-    for c in text.chars() {
+    // Combining marks have no width, so their number needs a limit of its own.
+    let most = columns.saturating_mul(8);
+    for c in text.chars().take(most) {
         head.push(c);
         if head.width() > room.div_ceil(2) {
             head.pop();
@@ -70,7 +72,7 @@ pub fn cut(text: &str, columns: usize) -> String {
     }
     let room = room.saturating_sub(head.width());
     let mut from = text.len();
-    for (at, _) in text.char_indices().rev() {
+    for (at, _) in text.char_indices().rev().take(most) {
         if text[at..].width() > room {
             break;
         }

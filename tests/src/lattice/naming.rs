@@ -138,9 +138,10 @@ fn word(check: &Check, subject: &Subject) -> String {
         Subject::Stream { stream, .. } => stream.to_string(),
         Subject::Consumer { consumer, .. } => consumer.to_string(),
         // Their names stand in other replies too, which do not tell of them.
-        Subject::Account { .. } | Subject::Gateway { .. } | Subject::MetaGroup { .. } => {
-            "-".to_owned()
-        }
+        Subject::Account { .. }
+        | Subject::Gateway { .. }
+        | Subject::MetaGroup { .. }
+        | Subject::Other => "-".to_owned(),
     }
 }
 

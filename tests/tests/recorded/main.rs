@@ -37,6 +37,7 @@ mod properties;
 mod registry;
 mod released;
 mod rules;
+mod saved;
 mod schema;
 mod second_reader;
 mod server_002;

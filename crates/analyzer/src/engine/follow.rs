@@ -24,8 +24,8 @@ use super::unknowns::Unknowns;
 use super::{EngineError, overview, pool};
 use crate::pace::Pace;
 use crate::report::{
-    BlindSpot, EpochRow, Finding, Headline, Overview, Problem, Report, Story, SystemReport, fingerprint,
-    rfc3339,
+    BlindSpot, EpochRow, Finding, Headline, Overview, Problem, Report, Story, SystemReport,
+    fingerprint, rfc3339,
 };
 use crate::verdict::EpochContext;
 

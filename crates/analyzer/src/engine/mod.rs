@@ -226,7 +226,7 @@ fn report_of(
 ) -> Report {
     Report {
         report: "nats-hindsight",
-        version: "1.2",
+        version: Report::VERSION,
         tool: env!("CARGO_PKG_VERSION"),
         rules: Rules::around(&options.checks).digest(),
         inputs,

@@ -4,6 +4,8 @@ mod baseline;
 mod browser;
 mod format;
 mod outcome;
+mod report_file;
+mod saved;
 mod select;
 mod view;
 
@@ -45,13 +47,14 @@ Examples:
   hindsight analyze recordings --from 30m --finding HINT_001
   ssh host cat /var/lib/hindsight/*.zst | hindsight analyze -
   hindsight analyze recordings --fail-on critical --report report.json
+  hindsight analyze report.json --open        # a saved report, without judging again
   hindsight analyze recordings --set SERVER_002.recent=30min --config hindsight.toml
 
 Exit codes:
   0  nothing at or above --fail-on
   1  something at or above --fail-on
   2  invalid options, a time range without an epoch, or a result could not be written
-  3  no epoch can be read, or no check had enough data
+  3  no epoch or saved report can be read, or no check had enough data
   4  --require-coverage, and an epoch is incomplete, a check cannot judge the last one,
      or a file with evidence was not read";
 
@@ -157,12 +160,7 @@ pub(crate) fn run(
     if !args.report.is_empty() {
         interrupt::discard_output_on_signal()?;
     }
-    let intake = sources::open(&args.sources)?;
-    inputs.add(args.sources.paths());
-    inputs.add(results::recorded_in(&intake));
-    results::protect(&inputs, args.report.iter().map(|(_, path)| path.as_path()))?;
-    select_range(args, &intake, &mut options)?;
-    let mut report = judge(&intake, &options, args.writes(&[Format::Html, Format::Json]))?;
+    let (mut report, changes) = read(args, &mut options, &mut inputs)?;
     if let Some(name) = &args.selection.system {
         view::only_system(&mut report, name)?;
     }
@@ -174,7 +172,6 @@ pub(crate) fn run(
         args.fail_on_open,
         args.require_coverage.then_some(named),
     );
-    let changes = changes(args, &intake, &options)?;
     let view = view::text(&report, args, loader.rules())?;
     let rendered =
         |format, style| render(&report, format, style, &changes, args, &outcome, loader.rules());
@@ -199,6 +196,29 @@ pub(crate) fn run(
     // The process ends, and freeing thousands of findings one by one takes a while.
     std::mem::forget(report);
     Ok(ExitCode::from(outcome.code()))
+}
+
+/// The saved report, or else the report of the recordings with what changed along them.
+fn read(
+    args: &AnalyzeArgs,
+    options: &mut Options,
+    inputs: &mut Inputs,
+) -> Result<(Report, Vec<Changed>), CliError> {
+    let (paths, limits) = (args.sources.paths(), sources::limits(&args.sources)?);
+    let destinations = || args.report.iter().map(|(_, path)| path.as_path());
+    let sources = report_file::sources(paths, &limits)?;
+    inputs.add(paths);
+    if let Some(report) = saved::read(&sources, args)? {
+        results::protect(inputs, destinations())?;
+        return Ok((report, Vec::new()));
+    }
+    let intake = sources::open_sources(&sources, &limits)?;
+    saved::note_skipped(paths, &intake);
+    inputs.add(results::recorded_in(&intake));
+    results::protect(inputs, destinations())?;
+    select_range(args, &intake, options)?;
+    let report = judge(&intake, options, args.writes(&[Format::Html, Format::Json]))?;
+    Ok((report, changes(args, &intake, options)?))
 }
 
 /// Checks the settings before any recording is opened, so that mistakes show at once.

@@ -132,8 +132,10 @@ impl Canvas {
         let is_inert = note.chars().all(|c| c.is_alphanumeric() || " ,._-".contains(c));
         let note = if note.is_empty() { note } else { format!("({note})") };
         let used = indent + plain::width(&line) + plain::width(&note);
-        let space =
-            self.columns.checked_sub(used).filter(|space| *space > 0 && is_inert && !note.is_empty());
+        let space = self
+            .columns
+            .checked_sub(used)
+            .filter(|space| *space > 0 && is_inert && !note.is_empty());
         if space.is_none() {
             self.wrapped(indent, Tone::Faint, &note);
         }
@@ -191,7 +193,12 @@ fn pieces(word: &str, columns: usize) -> Vec<String> {
     for c in word.chars().map(|c| plain::shown(c.encode_utf8(&mut [0; 4]))) {
         match pieces.last_mut() {
             // Combining marks have no width, so the length needs a limit of its own.
-            Some(last) if last.len() < columns * 16 && plain::width(last) + plain::width(&c) <= columns => last.push_str(&c),
+            Some(last)
+                if last.len() < columns * 16
+                    && plain::width(last) + plain::width(&c) <= columns =>
+            {
+                last.push_str(&c)
+            }
             _ => pieces.push(c),
         }
     }

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use super::canvas::{Canvas, INDENT, LABEL, Tone};
 use super::{details, timeline};
+use crate::page;
 use crate::subject::name_or_short_key;
 use crate::value::{label, recorded, scalar};
-use crate::page;
 use nats_hindsight_analyzer::report::{Evidence, Finding, Gap, SystemReport};
 use nats_hindsight_analyzer::words::{
     at_least, at_most, began, between, clock, clock_beside, count, ended, epochs, is_unknown,

@@ -4,10 +4,11 @@
 use std::collections::BTreeSet;
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::command::Command;
 use super::phrase::{Phrase, Verb};
+use super::saved::word::{self, Word};
 use super::sentence::Sentence;
 use super::subject::Subject;
 
@@ -18,13 +19,21 @@ const EARLIER_CAUSES: usize = 64;
 const CONTRIBUTORS: usize = 3;
 
 /// How sure a finding is.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Certainty {
     /// `proven` if replies state it, `concluded` if it follows from silence while the rest was in
     /// sight, `in_part` if something that could change it was not seen.
-    pub level: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub level: Word,
     /// Why.
     pub because: String,
+}
+
+impl Certainty {
+    /// For a finding of a report 1.0.
+    pub(super) fn unstated() -> Self {
+        Self { level: "unknown", because: "the saved report does not say".to_owned() }
+    }
 }
 
 /// What a finding says of its subject, how sure it is, and what to do.
@@ -79,6 +88,11 @@ impl Claim {
             same_as: Vec::new(),
             contributors: None,
         }
+    }
+
+    /// For a finding of a saved report, whose sentences are already made.
+    pub(super) fn unstated() -> Self {
+        Self::new(Verb::BE, "", "")
     }
 
     /// Adds a detail that stands after a colon, such as the measured number and its limit.

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::subject::Subject;
 use crate::plain;
@@ -187,7 +187,7 @@ fn name<'a>(subject: &'a Subject, key: &str) -> Option<&'a str> {
 }
 
 /// A command with the real names filled in.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Invocation {
     /// The program and its arguments, not quoted; empty if the step has no command.
     pub command: Vec<String>,

@@ -2,17 +2,20 @@
 //! finding would look like good news.
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
+use super::saved::word::{self, Word};
 use super::subject::Subject;
 
 /// Judgements of one check that are missing for the same reason.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Unknown {
     /// Code of the check.
-    pub code: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub code: Word,
     /// Stable name of the reason.
-    pub reason: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub reason: Word,
     /// The subjects that hide the answer, such as a server that did not answer.
     pub hides: Vec<Subject>,
     /// The reason in one sentence.
@@ -53,10 +56,11 @@ pub fn is_gap(reason: &str) -> bool {
 }
 
 /// One cause of missing judgements, and all checks and subjects that it affects.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BlindSpot {
     /// Stable name of the reason.
-    pub reason: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub reason: Word,
     /// The subject that hides the answers, such as a server that did not answer; null if there is none.
     pub by: Option<Subject>,
     /// The reason in one sentence.
@@ -66,7 +70,8 @@ pub struct BlindSpot {
     /// Runs of epochs, each with its first and last.
     pub epochs: Vec<[usize; 2]>,
     /// Codes of the checks that could not judge because of it.
-    pub checks: Vec<&'static str>,
+    #[serde(deserialize_with = "word::list")]
+    pub checks: Vec<Word>,
     /// Missing judgements: each check, subject and epoch counts once. A judgement with several causes
     /// counts for each of them.
     pub judgements: usize,
@@ -90,12 +95,14 @@ impl BlindSpot {
 }
 
 /// A fact that no reply showed. The check reached a verdict without it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Unseen {
     /// Code of the check.
-    pub code: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub code: Word,
     /// Name of the missing fact.
-    pub facet: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub facet: Word,
     /// Runs of epochs, each with its first and last.
     pub epochs: Vec<[usize; 2]>,
     /// Number of subjects.
@@ -105,12 +112,14 @@ pub struct Unseen {
 }
 
 /// A finding that the configuration allows.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct Exception {
     /// `retired`, `may_be_zero`, `allowed_mix`, `accepted` or `baseline`.
-    pub kind: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub kind: Word,
     /// Code of the check.
-    pub code: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub code: Word,
     /// The subject that was allowed.
     pub subject: Subject,
     /// The reason given in the configuration.
@@ -120,10 +129,11 @@ pub struct Exception {
 }
 
 /// How often a check judged, counted in (subject, epoch) pairs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckTotals {
     /// Code.
-    pub code: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub code: Word,
     /// Distinct subjects.
     pub subjects: usize,
     /// Pairs judged good.
@@ -137,7 +147,7 @@ pub struct CheckTotals {
 }
 
 /// How the requests to one endpoint went, over all epochs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CoverageRow {
     /// Endpoint.
     pub endpoint: String,
@@ -150,7 +160,7 @@ pub struct CoverageRow {
 }
 
 /// Requests to one endpoint with the same outcome, other than `ok`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CoverageGap {
     /// The outcome.
     pub status: String,

@@ -3,59 +3,68 @@
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::claim::{Certainty, Claim};
 use super::command::Invocation;
 use super::measure::Measure;
+use super::saved;
+use super::saved::word::{self, Word};
 use super::sentence::Sentence;
 use super::severity::Severity;
 use super::subject::Subject;
 use crate::verdict::Why;
 
 /// An interval of epochs in which a check found something wrong with a subject.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Finding {
     /// Code of the check.
-    pub code: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub code: Word,
     /// Slug of the check.
-    pub slug: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub slug: Word,
     /// Codes of other tools for what the check reports, such as `nats-audit:SERVER_008`.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub aliases: Vec<&'static str>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "word::list")]
+    pub aliases: Vec<Word>,
     /// Severity at the end of the interval.
     pub severity: Severity,
     /// Category of the check.
-    pub category: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub category: Word,
     /// The cluster, server, service or user it is about.
     pub subject: Subject,
     /// Title of the check.
-    pub title: &'static str,
+    #[serde(deserialize_with = "word::title")]
+    pub title: Word,
     /// The finding in one short sentence, in the past if it is over.
+    #[serde(default)]
     pub says: Sentence,
     /// The finding in one sentence, which may say more.
     pub summary: String,
     /// How sure it is.
+    #[serde(default = "Certainty::unstated")]
     pub sure: Certainty,
     /// What to do, the first step first.
-    #[serde(rename = "do")]
+    #[serde(rename = "do", default)]
     pub steps: Vec<Sentence>,
     /// The command of each step of `do`.
+    #[serde(default)]
     pub commands: Vec<Invocation>,
     /// Why it matters, from the page of the check. Backticks enclose code. Only in a report with figures.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why: Option<String>,
     /// The number that the check judges, over time. Only in a report with figures.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "saved::figure")]
     pub measure: Option<Measure>,
     /// Whether it happened at one moment, like a restart, instead of lasting.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub momentary: bool,
     /// Id of the finding that explains this one, such as the loss of its server.
     pub explained_by: Option<String>,
     /// Ids of further findings that share the blame with it, such as the loss of a second server.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub also_explained_by: Vec<String>,
     /// Id of the finding of another check that says the same.
     pub told_by: Option<String>,
@@ -67,6 +76,7 @@ pub struct Finding {
     /// is it known to be still so.
     pub closed: Option<Closed>,
     /// Verdicts of the check on this subject in all epochs, with equal ones in a row as one run.
+    #[serde(default)]
     pub verdicts: Vec<VerdictRun>,
     /// Epochs of the interval that could not be judged, and steps without a recording.
     pub gaps: Vec<Gap>,
@@ -80,7 +90,7 @@ pub struct Finding {
     /// The facts behind it.
     pub evidence: Vec<Evidence>,
     /// Number of facts left out, beyond the first fifty.
-    #[serde(skip_serializing_if = "is_zero")]
+    #[serde(default, skip_serializing_if = "is_zero")]
     pub omitted: usize,
     /// Worst severity it ever had.
     pub worst_severity: Severity,
@@ -89,7 +99,7 @@ pub struct Finding {
     /// Digest of fingerprint and opening epoch.
     pub id: String,
     /// What its sentences are made from.
-    #[serde(skip)]
+    #[serde(skip, default = "Claim::unstated")]
     pub claim: Claim,
 }
 
@@ -109,9 +119,8 @@ impl Finding {
 
     /// Severity in one of its epochs.
     pub fn severity_at(&self, epoch: usize) -> Severity {
-        let mut changes = self.changes.iter().rev();
-        let change = changes.find(|change| change.moment.epoch <= epoch);
-        change.map_or(self.severity, |change| change.severity)
+        let until = self.changes.partition_point(|change| change.moment.epoch <= epoch);
+        self.changes[..until].last().map_or(self.severity, |change| change.severity)
     }
 
     /// What findings of one event have in common, such as all services of a server that was lost.
@@ -141,7 +150,7 @@ fn is_zero(count: &usize) -> bool {
 }
 
 /// When a finding began.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Opened {
     /// First epoch with the finding.
     #[serde(flatten)]
@@ -155,22 +164,23 @@ pub struct Opened {
 }
 
 /// When and how a finding ended.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Closed {
     /// First epoch without the finding.
     #[serde(flatten)]
     pub moment: Moment,
     /// `cured` or `ended`.
-    pub how: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub how: Word,
     /// The previous epoch, if it had the finding. The finding ended between the two.
     pub last_bad: Option<Moment>,
     /// What ended it, in words; left out for a plain cure.
-    #[serde(skip_serializing_if = "String::is_empty")]
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub because: String,
 }
 
 /// A point of the timeline.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Moment {
     /// Index of the epoch.
     pub epoch: usize,
@@ -181,11 +191,13 @@ pub struct Moment {
 /// Equal verdicts in a row: first epoch, last epoch, and `ok`, `finding`, `unknown`,
 /// `not_applicable`, `not_judged` (the check gave no verdict on the subject) or `omitted` (more than
 /// the two hundred runs around the finding).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
-pub struct VerdictRun(pub usize, pub usize, pub &'static str);
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+pub struct VerdictRun(pub usize, pub usize, #[serde(deserialize_with = "word::one")] pub Word);
 
 /// Epochs of an open finding that could not be judged, or a step in which nothing was recorded.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Gap {
     /// First epoch that could not be judged, or the last epoch before the step.
     pub from: usize,
@@ -203,7 +215,7 @@ impl Gap {
 }
 
 /// What a finding looked like from an epoch on.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Change {
     /// Epoch of the change.
     #[serde(flatten)]
@@ -211,11 +223,12 @@ pub struct Change {
     /// Severity from this epoch on.
     pub severity: Severity,
     /// The key fields of the finding from this epoch on.
-    pub face: BTreeMap<&'static str, Value>,
+    #[serde(deserialize_with = "word::fields")]
+    pub face: BTreeMap<Word, Value>,
 }
 
 /// A recorded value that a finding rests on. `docs/reports.md` says how to find it in the recording.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Evidence {
     /// Name of the fact.
     pub name: String,

@@ -1,14 +1,14 @@
 //! Numbers over time.
 
 use schemars::JsonSchema;
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Serialize, Serializer};
 
 use super::sentence::Sentence;
 use super::subject::Subject;
 use crate::words::{bytes, duration_ms, number};
 
 /// A number in its base unit. It is written without a fraction if it has none.
-#[derive(Clone, Copy, Debug, Default, PartialEq, PartialOrd, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, PartialOrd, Deserialize, JsonSchema)]
 pub struct Amount(pub f64);
 
 impl Amount {
@@ -34,7 +34,7 @@ impl Serialize for Amount {
 }
 
 /// The base unit of a number.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Unit {
@@ -77,7 +77,7 @@ impl Unit {
 
 /// A number over time. A long series is thinned to the least and the greatest value of each stretch of epochs, so no
 /// peak is lost.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Series {
     /// Lines of points, each an epoch and a value. Nothing is known between two lines.
     pub runs: Vec<Vec<(usize, Amount)>>,
@@ -86,7 +86,7 @@ pub struct Series {
 }
 
 /// The number that a finding is about.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Measure {
     /// What is measured, such as `file storage`.
     pub name: String,
@@ -107,7 +107,7 @@ pub struct Measure {
 }
 
 /// A limit of the server, or a threshold of a check.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Limit {
     /// Name of the setting, such as `max_file_store`, or `threshold`.
     pub setting: String,
@@ -116,7 +116,7 @@ pub struct Limit {
 }
 
 /// A part of a measured number.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Contributor {
     /// Its name.
     pub says: Sentence,

@@ -16,6 +16,7 @@ mod finding;
 mod measure;
 mod overview;
 mod phrase;
+mod saved;
 mod sentence;
 mod severity;
 mod story;
@@ -30,7 +31,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use nats_hindsight_model::intake;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]
 pub use claim::Advice;
@@ -49,6 +50,8 @@ pub use overview::{
     Event, Headline, Line, Mark, Pause, ServerHistory, ServerRun, ServiceHistory, ServiceRun,
 };
 pub use phrase::{Phrase, Verb};
+pub use saved::Saved;
+use saved::word::{self, Word};
 pub use sentence::{Piece, Sentence};
 pub use severity::Severity;
 pub use story::{Good, Step, Story};
@@ -83,16 +86,19 @@ pub fn runs(epochs: &BTreeSet<usize>) -> Vec<[usize; 2]> {
 }
 
 /// The whole report.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Report {
     /// Always `nats-hindsight`.
     #[schemars(extend("const" = "nats-hindsight"))]
-    pub report: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub report: Word,
     /// Version of this shape. The first number stays 1 as long as fields are only added.
     #[schemars(regex(pattern = r"^1\.[0-9]+$"))]
-    pub version: &'static str,
+    #[serde(deserialize_with = "saved::version")]
+    pub version: Word,
     /// Release of the tool.
-    pub tool: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub tool: Word,
     /// Digest of everything the checks declare.
     pub rules: String,
     /// All files and streams, whether they were read or not, sorted by digest, then path.
@@ -100,6 +106,7 @@ pub struct Report {
     /// One entry per system, sorted by label.
     pub systems: Vec<SystemReport>,
     /// Labels of the systems in the order in which to read them: worst first.
+    #[serde(default)]
     pub worst_first: Vec<String>,
     /// Everything that was wrong with the input.
     pub problems: Vec<Problem>,
@@ -110,6 +117,9 @@ pub struct Report {
 }
 
 impl Report {
+    /// The version of the reports that this release writes.
+    pub const VERSION: &'static str = "1.2";
+
     /// The findings whose id starts like this.
     pub fn findings_with(&self, start: &str) -> Vec<&Finding> {
         let all = self.systems.iter().flat_map(|system| &system.findings);
@@ -131,7 +141,7 @@ impl Report {
 }
 
 /// One file or stream, and what became of it.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct Input {
     /// `sha256:…` of its bytes.
     pub digest: String,
@@ -140,10 +150,10 @@ pub struct Input {
     /// `snapshot`, `archive` and so on.
     pub kind: String,
     /// What it was read as, or why it was not read.
-    #[serde(flatten)]
+    #[serde(flatten, deserialize_with = "saved::outcome")]
     pub outcome: Outcome,
     /// The files in it, if it is an archive of other inputs.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub entries: Vec<Input>,
 }
 
@@ -168,7 +178,7 @@ impl From<&intake::Input> for Input {
 }
 
 /// A configuration file that was used.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct ConfigUsed {
     /// Path as given.
     pub path: String,
@@ -177,7 +187,7 @@ pub struct ConfigUsed {
 }
 
 /// Something wrong with the input. Only the part that it names is lost.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct Problem {
     /// Stable name of the kind of problem.
     pub kind: String,
@@ -213,15 +223,18 @@ impl Problem {
 }
 
 /// Everything about one system.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct SystemReport {
     /// Label.
     pub system: String,
     /// What to know first.
+    #[serde(default)]
     pub headline: Headline,
     /// The event of the headline from cause to effect, and what to do about it.
+    #[serde(default)]
     pub story: Story,
     /// Findings in the order in which to read them.
+    #[serde(default)]
     pub events: Vec<Event>,
     /// Epochs in the order of the timeline.
     pub epochs: Vec<EpochRow>,
@@ -232,11 +245,12 @@ pub struct SystemReport {
     /// Findings, worst and newest first.
     pub findings: Vec<Finding>,
     /// Trouble that the input shows and cannot prove, the most severe first.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unproven: Vec<Unproven>,
     /// Judgements that are missing, grouped by check.
     pub unknowns: Vec<Unknown>,
     /// The same judgements, grouped by what causes them to be missing; the cause of most comes first.
+    #[serde(default)]
     pub blind: Vec<BlindSpot>,
     /// Findings that the configuration allows.
     pub exceptions: Vec<Exception>,
@@ -245,20 +259,24 @@ pub struct SystemReport {
     /// How many judgements each selected check made.
     pub checks: Vec<CheckTotals>,
     /// What ran on each seat of a server, and when.
+    #[serde(default)]
     pub servers: Vec<ServerHistory>,
     /// How many instances each service had, and when.
+    #[serde(default)]
     pub services: Vec<ServiceHistory>,
     /// Unusually long steps between two epochs.
+    #[serde(default)]
     pub pauses: Vec<Pause>,
     /// Requests to each endpoint, and how they went.
     pub coverage: Vec<CoverageRow>,
     /// What the system consists of.
+    #[serde(default)]
     pub overview: Overview,
     /// Its clusters, leaf nodes and links. Only in a report with figures.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "saved::figure")]
     pub topology: Option<Topology>,
     /// Its servers, streams and other parts, ranked. Only in a report with figures.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "saved::figure")]
     pub tables: Option<Tables>,
 }
 
@@ -270,7 +288,7 @@ impl SystemReport {
 }
 
 /// One epoch of a system.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct EpochRow {
     /// Position in the timeline, from 0.
     pub index: usize,
@@ -279,7 +297,7 @@ pub struct EpochRow {
     /// Start; `1970-01-01T00:00:00.000Z` if `time_unknown` is true.
     pub time: String,
     /// Whether no document of the epoch says when it was made.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub time_unknown: bool,
     /// Id of the collector.
     pub collector: String,

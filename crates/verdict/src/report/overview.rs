@@ -3,20 +3,22 @@
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::claim::Certainty;
 use super::finding::Moment;
+use super::saved::word::{self, Word};
 use super::sentence::Sentence;
 use super::severity::Severity;
 
 /// What to know first about a system.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Headline {
     /// The first line: the cause of the worst event and then its effects, together with what `caveat` says.
     pub says: Sentence,
     /// Known servers that are missing at the end, and large parts of the system that could not be
     /// checked. Empty if there are none: only then is a report without findings an all-clear.
+    #[serde(default)]
     pub caveat: Sentence,
     /// The next event, and how many more there are.
     pub also: Sentence,
@@ -48,7 +50,7 @@ impl Headline {
 }
 
 /// Findings with one cause. Read events in their order, and the lines of an event in theirs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Event {
     /// Id of the finding that explains the others.
     pub root: String,
@@ -58,7 +60,13 @@ pub struct Event {
     /// What to show for each row.
     pub lines: Vec<Line>,
     /// How many of the first rows are causes; the others are effects.
+    #[serde(default = "one_cause")]
     pub causes: usize,
+}
+
+/// Before version 1.2, the first row of an event was its only cause.
+const fn one_cause() -> usize {
+    1
 }
 
 /// A row of an event, as outputs lay it out.
@@ -85,18 +93,19 @@ impl Event {
 }
 
 /// A row of an event: findings that say the same of their subjects.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Line {
     /// One sentence about all of them.
     pub says: Sentence,
     /// Code of their check.
-    pub code: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub code: Word,
     /// Severity at the end if open, else the worst it had.
     pub severity: Severity,
     /// Whether no epoch shows that it is over.
     pub open: bool,
     /// Whether it happened at one moment, like a restart, instead of lasting.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub momentary: bool,
     /// When it was last seen, if it is open and the last epoch could not judge it; otherwise null.
     pub last_seen: Option<Moment>,
@@ -114,11 +123,11 @@ pub struct Line {
 
 /// Epochs of which the same is known: first epoch, last epoch, and `critical`, `warning`, `info`,
 /// `unknown` or `ok` (also if there was nothing to judge).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct Mark(pub usize, pub usize, pub &'static str);
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Mark(pub usize, pub usize, #[serde(deserialize_with = "word::one")] pub Word);
 
 /// What happened to a server, by its seat.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ServerHistory {
     /// Name of its cluster.
     pub cluster: String,
@@ -129,14 +138,15 @@ pub struct ServerHistory {
 }
 
 /// Epochs in which a server did not change.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ServerRun {
     /// First epoch.
     pub from: usize,
     /// Last epoch.
     pub to: usize,
     /// `seen`, `silent` (peers or the collector expect it) or `gone`.
-    pub state: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub state: Word,
     /// Version, if it was seen.
     pub version: Option<String>,
     /// Number of its process, from 1. A restart adds one.
@@ -144,7 +154,7 @@ pub struct ServerRun {
 }
 
 /// What happened to a service.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ServiceHistory {
     /// Account, by name if one is known.
     pub account: String,
@@ -155,20 +165,21 @@ pub struct ServiceHistory {
 }
 
 /// Epochs in which the instances of a service did not change.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ServiceRun {
     /// First epoch.
     pub from: usize,
     /// Last epoch.
     pub to: usize,
     /// `seen`, `silent` (listed but not answering), `none` or `unknown`.
-    pub state: &'static str,
+    #[serde(deserialize_with = "word::one")]
+    pub state: Word,
     /// Number of instances by version; an empty version if replies do not have it.
     pub instances: BTreeMap<String, usize>,
 }
 
 /// A step between two epochs that is much longer than the others. Nothing is known of it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Pause {
     /// The last epoch before it.
     pub after: usize,

@@ -1,13 +1,13 @@
 //! The story of a system: one event from cause to effect, and what to do about it.
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::command::Invocation;
 use super::sentence::Sentence;
 
 /// What happened, in whole sentences without ids, codes or epochs. A part that does not apply is empty.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Story {
     /// What the event of the headline began with.
     pub cause: Sentence,
@@ -32,7 +32,7 @@ pub struct Story {
 }
 
 /// A part of the system whose checks passed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Good {
     /// The part, such as `Replicas`.
     pub topic: String,
@@ -41,7 +41,7 @@ pub struct Good {
 }
 
 /// A step of the story.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Step {
     /// What to do.
     pub says: Sentence,

@@ -1,12 +1,14 @@
 //! What verdicts are about.
 
 use schemars::{JsonSchema, Schema};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
 /// What a verdict is about.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, JsonSchema)]
+#[derive(
+    Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 #[schemars(transform = with_later_kinds)]
 pub enum Subject {
@@ -94,6 +96,10 @@ pub enum Subject {
         /// JetStream domain; empty if there is none.
         domain: SmolStr,
     },
+    /// In a saved report, a kind that a later version added. The sentences of its findings still name it.
+    #[serde(other)]
+    #[schemars(skip)]
+    Other,
 }
 
 impl Subject {
@@ -110,6 +116,7 @@ impl Subject {
             Self::Consumer { .. } => "consumer",
             Self::Account { .. } => "account",
             Self::MetaGroup { .. } => "meta group",
+            Self::Other => "other",
         }
     }
 
@@ -131,6 +138,7 @@ impl Subject {
             Self::Consumer { consumer, .. } => consumer,
             Self::Account { account, .. } => account,
             Self::MetaGroup { domain } => domain,
+            Self::Other => "",
         }
     }
 }

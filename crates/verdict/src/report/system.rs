@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::sentence::Sentence;
 use super::table::Flag;
 
 /// The system in the last epoch that the report covers. A count is null if the input does not show it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Overview {
     /// The system in one line, such as `Cluster A: 3 servers on 2.12.8, 5 streams (2.9 MiB), 2 consumers`.
     pub says: Sentence,
@@ -48,7 +48,7 @@ pub struct Overview {
 }
 
 /// Clusters, leaf nodes and the links between them, in the last epoch that the report covers.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Topology {
     /// Clusters by name, including those that are only known as the far end of a gateway.
     pub clusters: Vec<TopologyCluster>,
@@ -61,7 +61,7 @@ pub struct Topology {
 }
 
 /// A cluster, or a server that is in none.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TopologyCluster {
     /// Its name, as in the subjects of findings.
     pub name: String,
@@ -74,7 +74,7 @@ pub struct TopologyCluster {
 }
 
 /// A server of a cluster.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TopologyServer {
     /// Its name.
     pub name: String,
@@ -91,7 +91,7 @@ pub struct TopologyServer {
 }
 
 /// A server at the far end of a leaf connection.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TopologyLeaf {
     /// Its name.
     pub name: String,
@@ -102,7 +102,9 @@ pub struct TopologyLeaf {
 }
 
 /// What a link is made of.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum LinkKind {
@@ -113,7 +115,7 @@ pub enum LinkKind {
 }
 
 /// The connections between two clusters, or between a leaf node and its hub.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Link {
     /// Gateway or leaf.
     pub kind: LinkKind,

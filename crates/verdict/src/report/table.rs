@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::measure::Series;
 use super::severity::Severity;
@@ -13,7 +13,7 @@ use super::values::{
 };
 
 /// The parts of a system in the last epoch that the report covers. A table is null if the input has no data for it.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Tables {
     /// The epoch that the tables show.
     pub epoch: usize,
@@ -32,7 +32,7 @@ pub struct Tables {
 }
 
 /// Rows in the order of their rank: by finding, then by the measures of the table, then by name.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "TableOf{V}")]
 pub struct Table<V> {
     /// Number of rows, listed or not.
@@ -44,7 +44,7 @@ pub struct Table<V> {
 }
 
 /// The rows that a page does not show at first.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Rest {
     /// Their number.
     pub count: usize,
@@ -53,7 +53,7 @@ pub struct Rest {
 }
 
 /// One row.
-#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "RowOf{V}")]
 pub struct TableRow<V> {
     /// What it is about. For a connection, this is its server.
@@ -65,17 +65,17 @@ pub struct TableRow<V> {
     /// The finding that ranks it.
     pub finding: Option<Flag>,
     /// The worst finding about each of its values, by the name of the field.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub findings_by_field: BTreeMap<String, Flag>,
     /// Its values in base units; null where they are unknown.
     pub values: V,
     /// Some of its values over time, by the name of the field. Counters are rates per second.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub series: BTreeMap<String, Series>,
 }
 
 /// Why a row of a long table is listed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum RowGroup {
@@ -102,11 +102,12 @@ pub enum RowGroup {
     /// It is first in a table in which nothing stands out.
     First,
     /// It follows the rows that are shown at first.
+    #[serde(other)]
     Folded,
 }
 
 /// A finding that marks a row, a value or a link.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Flag {
     /// Id of the finding.
     pub id: String,

@@ -1,13 +1,13 @@
 //! The values in the rows of tables. Null means unknown, and a limit of -1 means that there is none.
 
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::measure::Amount;
 use super::table::TableRow;
 
 /// A server.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct ServerValues {
     /// Version.
     pub version: Option<String>,
@@ -40,7 +40,7 @@ pub struct ServerValues {
 }
 
 /// A stream.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct StreamValues {
     /// `file` or `memory`.
     pub storage: Option<String>,
@@ -65,12 +65,12 @@ pub struct StreamValues {
     /// Its replicas, the leader first.
     pub replicas: Vec<Replica>,
     /// Up to three of its consumers, by rank, which a page shows under the stream.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub top_consumers: Vec<TableRow<ConsumerValues>>,
 }
 
 /// A consumer.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ConsumerValues {
     /// Messages that were not delivered yet (`num_pending`).
     pub unprocessed: Option<u64>,
@@ -91,7 +91,7 @@ pub struct ConsumerValues {
 }
 
 /// An account.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AccountValues {
     /// Whether it is the system account.
     pub system: bool,
@@ -116,7 +116,7 @@ pub struct AccountValues {
 }
 
 /// A client connection.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ConnectionValues {
     /// Its id on its server.
     pub cid: u64,
@@ -141,7 +141,7 @@ pub struct ConnectionValues {
 }
 
 /// A service.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ServiceValues {
     /// Instances.
     pub instances: Option<u64>,
@@ -156,7 +156,7 @@ pub struct ServiceValues {
 }
 
 /// How much of a limit is used.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Usage {
     /// Name of the setting, such as `max_bytes`.
     pub setting: String,
@@ -175,7 +175,7 @@ impl Usage {
 }
 
 /// A replica of a stream or consumer, as the leader sees it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Replica {
     /// Name of its server.
     pub server: String,

@@ -123,7 +123,10 @@ pub(super) const fn rank(subject: &Subject) -> u8 {
         Subject::MetaGroup { .. } | Subject::Cluster { .. } | Subject::Gateway { .. } => 0,
         Subject::Stream { .. } | Subject::Service { .. } => 1,
         Subject::Server { .. } | Subject::LeafNode { .. } => 2,
-        Subject::Consumer { .. } | Subject::Account { .. } | Subject::User { .. } => 3,
+        Subject::Consumer { .. }
+        | Subject::Account { .. }
+        | Subject::User { .. }
+        | Subject::Other => 3,
     }
 }
 

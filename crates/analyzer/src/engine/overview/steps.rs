@@ -67,6 +67,7 @@ pub(super) fn look_at(subject: &Subject) -> Option<Invocation> {
         Subject::Stream { .. } => "nats stream info {stream}",
         Subject::Consumer { .. } => "nats consumer info {stream} {consumer}",
         Subject::MetaGroup { .. } => "nats server report jetstream",
+        Subject::Other => return None,
     };
     Command::new(template).about(subject)
 }

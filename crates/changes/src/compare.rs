@@ -1,7 +1,7 @@
 //! What differs between two lists of things.
 
 use std::cell::LazyCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_export::table::{Role, Value};
 use schemars::JsonSchema;
@@ -18,9 +18,9 @@ pub struct Change {
     /// What changed of it.
     #[serde(flatten)]
     pub what: What,
-    /// If it is `not_seen` because all servers that hosted it are gone: their names.
+    /// The servers that hosted it, if all of them are gone (`not_seen`) or restarted (`disappeared`).
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub offline_with: Vec<SmolStr>,
+    pub with_servers: Vec<SmolStr>,
 }
 
 /// What changed of a thing.
@@ -52,24 +52,27 @@ pub(crate) fn compare(
 ) -> Vec<Change> {
     let mut changes = Vec::new();
     for (thing, facts) in after {
-        let change = |what| Change { thing: thing.clone(), what, offline_with: Vec::new() };
+        let change = |what| Change { thing: thing.clone(), what, with_servers: Vec::new() };
         match before.get(thing) {
             None if all_told_before => changes.push(change(What::Appeared)),
             None => {}
             Some(known) => changes.extend(changed(known, facts).into_iter().map(change)),
         }
     }
+    let is_restart =
+        |one: &&Change| matches!(&one.what, What::Changed { field, .. } if field == PROCESS);
+    let restarted: BTreeSet<SmolStr> =
+        changes.iter().filter(is_restart).map(|one| one.thing.name().into()).collect();
     let running = LazyCell::new(|| servers(after));
     for (thing, facts) in before.iter().filter(|(thing, _)| !after.contains_key(*thing)) {
-        // Nobody deleted a stream whose servers are all down.
-        let is_offline = all_told
-            && thing.kind != "meta group"
-            && hosts(facts).all(|host| !running.contains(host));
-        let offline_with: Vec<SmolStr> =
-            hosts(facts).filter(|_| is_offline).map(SmolStr::from).collect();
-        let is_gone = all_told && offline_with.is_empty();
-        let what = if is_gone { What::Disappeared } else { What::NotSeen };
-        changes.push(Change { thing: thing.clone(), what, offline_with });
+        // Nobody deleted a stream whose servers are all down, or did not recover it when they started.
+        let is_hosted = all_told && thing.kind != "meta group" && hosts(facts).next().is_some();
+        let is_offline = is_hosted && hosts(facts).all(|host| !running.contains(host));
+        let is_lost = is_hosted && hosts(facts).all(|host| restarted.contains(host));
+        let with_servers =
+            hosts(facts).filter(|_| is_offline || is_lost).map(SmolStr::from).collect();
+        let what = if all_told && !is_offline { What::Disappeared } else { What::NotSeen };
+        changes.push(Change { thing: thing.clone(), what, with_servers });
     }
     changes.sort_by(|a, b| a.thing.cmp(&b.thing));
     changes

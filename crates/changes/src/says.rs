@@ -44,11 +44,14 @@ impl Change {
         let thing = self.thing.with_kind();
         match &self.what {
             What::Appeared => thing.text(" appeared"),
-            What::Disappeared => thing.text(" disappeared"),
-            What::NotSeen if self.offline_with.is_empty() => {
+            What::Disappeared if self.with_servers.is_empty() => thing.text(" disappeared"),
+            What::Disappeared => {
+                thing.text(" was missing after the restart of ").names(&self.with_servers, 3)
+            }
+            What::NotSeen if self.with_servers.is_empty() => {
                 thing.text(" was not seen, but some replies are missing")
             }
-            What::NotSeen => thing.text(" went offline with ").names(&self.offline_with, 3),
+            What::NotSeen => thing.text(" went offline with ").names(&self.with_servers, 3),
             What::Changed { field, from, to } => match field.as_str() {
                 PROCESS => thing.text(" restarted"),
                 LOADED => thing.text(" reloaded its configuration"),
@@ -104,7 +107,7 @@ mod tests {
     fn says(kind: &'static str, path: &[&str], [field, from, to]: [&str; 3]) -> String {
         let thing = Thing { kind, path: path.iter().map(|name| (*name).into()).collect() };
         let what = What::Changed { field: field.into(), from: from.into(), to: to.into() };
-        Change { thing, what, offline_with: Vec::new() }.says().to_string()
+        Change { thing, what, with_servers: Vec::new() }.says().to_string()
     }
 
     #[test]

@@ -24,6 +24,11 @@ fn a_stream_whose_server_is_down_is_offline_and_not_gone() {
     assert!(!timeline.contains("stream ORIGIN disappeared"), "{timeline}");
     let diff = printed("diff mirrors");
     assert!(diff.contains("stream ORIGIN went offline with a2\n"), "{diff}");
+    let broken = printed("diff broken-stream");
+    assert!(
+        broken.contains("consumer ORDERS > reader was missing after the restart of s1\n"),
+        "{broken}"
+    );
 }
 
 #[test]

@@ -1,10 +1,11 @@
 //! A saved JSON report as the input of `analyze`: it is rendered, and nothing is judged again.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::Path;
 
 use nats_hindsight_analyzer::report::{Report, Saved};
-use nats_hindsight_model::intake::{FileState, Intake, Source};
+use nats_hindsight_model::intake::{Intake, Source};
 
 use super::{AnalyzeArgs, report_file};
 use crate::error::{CliError, print_message};
@@ -46,9 +47,11 @@ fn judging_option(args: &AnalyzeArgs) -> Option<&'static str> {
 
 /// Says which of several paths are reports. They are no error, because `*` may have matched them.
 pub(super) fn note_skipped(paths: &[OsString], intake: &Intake) {
-    let unread = intake.inputs.iter().filter(|input| input.outcome.state != FileState::Read);
-    for path in unread.map(|input| Path::new(&input.path)) {
-        if paths.iter().any(|given| given == path) && report_file::is_report(path) {
+    let others =
+        intake.inputs.iter().filter(|input| !["snapshot", "archive"].contains(&input.kind));
+    let paths: BTreeSet<&Path> = paths.iter().map(Path::new).collect();
+    for path in others.map(|input| Path::new(&input.path)) {
+        if paths.contains(path) && report_file::is_report(path) {
             let text = "is a saved report and was skipped; give it alone to open it";
             print_message("note", &format!("{} {text}", path.display()));
         }

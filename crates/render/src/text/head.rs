@@ -5,9 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::canvas::{COLUMNS, Canvas, Tone, wrap};
 use nats_hindsight_analyzer::pace::Pace;
 use nats_hindsight_analyzer::report::{
-    EpochRow, FileState, Finding, Input, Report, Severity, SystemReport, runs,
+    EpochRow, FileState, Finding, Input, Report, SystemReport, runs,
 };
-use nats_hindsight_analyzer::words::{between, clock, count, duration_ms, epochs, is_unknown};
+use nats_hindsight_analyzer::words::{
+    between, clock, count, duration_ms, epochs, is_unknown, severities,
+};
 
 /// Ends the list of missing data if it does not fit.
 const MORE: &str = " ... (more below)";
@@ -100,15 +102,7 @@ fn findings(report: &Report) -> String {
     if all.is_empty() {
         return "No problems found.".to_owned();
     }
-    let words: Vec<String> = Severity::ALL
-        .iter()
-        .rev()
-        .map(|severity| {
-            (severity, all.iter().filter(|finding| finding.severity == *severity).count())
-        })
-        .filter(|(_, number)| *number > 0)
-        .map(|(severity, number)| format!("{number} {}", severity.as_str()))
-        .collect();
+    let words = severities(&all.iter().map(|finding| finding.severity).collect::<Vec<_>>());
     let (events, lasting): (Vec<&Finding>, Vec<_>) = all.iter().partition(|one| one.momentary);
     let open = lasting.iter().filter(|finding| finding.is_current()).count();
     let closed = lasting.iter().filter(|finding| finding.closed.is_some()).count();
@@ -120,7 +114,7 @@ fn findings(report: &Report) -> String {
         0 => String::new(),
         events => format!(", {}", count(events, "event", "events")),
     };
-    format!("Found {}; {open} open at the end,{unseen} {closed} closed{events}.", words.join(", "))
+    format!("Found {words}; {open} open at the end,{unseen} {closed} closed{events}.")
 }
 
 /// What is missing, so that no reader takes silence for good news.

@@ -384,6 +384,19 @@ fn a_command_stays_on_one_line_and_a_change_is_marked() {
 }
 
 #[test]
+fn an_event_happened_between_two_epochs() {
+    let mut report = report(6);
+    report.systems[0].findings[0].momentary = true;
+    let text = render(&report, false);
+    assert!(text.contains("server-version-mismatch  event\n"), "{text}");
+    assert!(text.contains("happened  between 2026-11-21 02:01:00 and 02:05:00"), "{text}");
+    assert!(
+        text.contains("0 open at the end, 0 closed, 1 event.") && !text.contains("began"),
+        "{text}"
+    );
+}
+
+#[test]
 fn a_server_without_a_cluster_is_named_once() {
     let mut report = report(6);
     report.systems[0].findings[0].subject =

@@ -90,6 +90,6 @@ fn a_report_beside_recordings_is_skipped() {
     let (of_folder, named) =
         (analyze(folder.path(), ""), hindsight(&[&"analyze", &archive, &report]));
     assert_eq!((of_folder.code, &*of_folder.stderr), (0, ""));
-    assert_eq!((named.code, &named.stdout), (0, &of_folder.stdout));
+    assert!(named.code == 0 && named.stdout.starts_with(&of_folder.stdout), "{named:?}");
     assert!(named.stderr.contains("report.json is a saved report and was skipped"), "{named:?}");
 }

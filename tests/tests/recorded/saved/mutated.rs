@@ -3,11 +3,13 @@
 use std::sync::LazyLock;
 
 use nats_hindsight_analyzer::plain;
+use nats_hindsight_analyzer::report::{Report, SystemReport};
 use nats_hindsight_render::{json, jsonl};
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::test_runner::RngSeed;
 use pulldown_cmark::{Event, Parser, Tag};
+use rayon::prelude::*;
 use serde_json::{Value, json};
 
 use super::{judged, outputs, reopened, stored};
@@ -20,6 +22,7 @@ const CONTROL: &str = "\u{1b}[2J\u{202e}\r\n::error::é";
 struct Sample {
     report: Value,
     fields: Vec<Vec<String>>,
+    figures: usize,
 }
 
 static SAMPLES: LazyLock<Vec<Sample>> = LazyLock::new(|| {
@@ -33,7 +36,8 @@ static SAMPLES: LazyLock<Vec<Sample>> = LazyLock::new(|| {
         let field = |pointer: &String| pointer.replace(|c: char| c.is_ascii_digit(), "");
         all.sort_by_key(field);
         let fields = all.chunk_by(|a, b| field(a) == field(b)).map(<[String]>::to_vec).collect();
-        Sample { report, fields }
+        let figures = figures(&reopened(&report.to_string()).unwrap());
+        Sample { report, fields, figures }
     };
     current.into_iter().chain(oldest).map(sample).collect()
 });
@@ -89,7 +93,9 @@ fn mutate(value: &mut Value, choice: Index) {
 fn assert_harmless(name: &str, output: &str) {
     let lines = if name == "csv" { output.split("\r\n") } else { output.split("\n") };
     for line in lines {
-        assert!(!line.chars().any(plain::deceives), "{name}: {line:?}");
+        if let Some((before, _)) = line.split_once(plain::deceives) {
+            panic!("{name}: a raw character after {:?}", before.rsplit("<d").next());
+        }
         assert!(name != "github" || !line.starts_with("::error::"), "{line}");
     }
     match name {
@@ -113,10 +119,27 @@ fn assert_harmless(name: &str, output: &str) {
     }
 }
 
+fn assert_all_harmless(report: &Report) {
+    let of_json = [("json", json::render(report)), ("jsonl", jsonl::render(report))];
+    for (name, output) in outputs(report).into_iter().chain(of_json) {
+        assert_harmless(name, &output);
+    }
+}
+
+/// The number of curves, maps and sets of tables.
+fn figures(report: &Report) -> usize {
+    let of = |system: &SystemReport| {
+        let measures = system.findings.iter().filter(|finding| finding.measure.is_some());
+        measures.count() + system.topology.iter().count() + system.tables.iter().count()
+    };
+    report.systems.iter().map(of).sum()
+}
+
 proptest! {
     #![proptest_config(ProptestConfig {
         rng_seed: RngSeed::Fixed(7),
         failure_persistence: None,
+        max_shrink_iters: 16,
         ..ProptestConfig::default()
     })]
 
@@ -139,13 +162,37 @@ proptest! {
                 Err(_) => *report.pointer_mut(pointer).unwrap() = before,
             }
         }
-        if let Some(read) = accepted {
-            let of_json = [("json", json::render(&read)), ("jsonl", jsonl::render(&read))];
-            for (name, output) in outputs(&read).into_iter().chain(of_json) {
-                assert_harmless(name, &output);
+        accepted.iter().for_each(assert_all_harmless);
+    }
+}
+
+/// Chance would miss a single field, so here every field that accepts an extreme value gets it, all at once.
+#[test]
+fn every_field_may_hold_the_worst_that_is_accepted() {
+    let texts = [format!("{MARKUP}{CONTROL}"), MARKUP.to_owned()].map(Value::from);
+    let numbers = [u64::MAX.into(), i64::MAX.into(), u32::MAX.into()];
+    SAMPLES.par_iter().for_each(|sample| {
+        let mut report = sample.report.clone();
+        for pointer in sample.fields.iter().map(|alike| &alike[0]) {
+            let before = report.pointer(pointer).unwrap().clone();
+            let worst = match before {
+                Value::String(_) => &texts[..],
+                Value::Number(_) => &numbers[..],
+                _ => continue,
+            };
+            for value in worst.iter().chain([&before]) {
+                *report.pointer_mut(pointer).unwrap() = value.clone();
+                // A figure that cannot be read is dropped, and would hide its other fields.
+                if *value == before
+                    || reopened(&report.to_string())
+                        .is_ok_and(|read| figures(&read) == sample.figures)
+                {
+                    break;
+                }
             }
         }
-    }
+        assert_all_harmless(&reopened(&report.to_string()).unwrap());
+    });
 }
 
 #[test]

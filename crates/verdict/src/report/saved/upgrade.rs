@@ -37,7 +37,7 @@ pub(super) fn report(report: &mut Report) {
 fn to_1_1(system: &mut SystemReport) {
     for finding in system.findings.iter_mut().filter(|finding| finding.says.is_empty()) {
         let subject = Sentence::from(finding.subject.kind()).text(" ");
-        finding.says = subject.name(finding.subject.short_name()).text(": ").text(finding.title);
+        finding.says = subject.name(finding.subject.short_name()).text(": ").text(&finding.summary);
         finding.opened.last_good.clone_from(&finding.opened.last_ok);
         finding.verdicts = verdicts(finding, system.epochs.len());
     }

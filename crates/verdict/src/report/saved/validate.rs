@@ -6,8 +6,9 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 
+use crate::plain;
 use crate::report::{
-    Event, Finding, Moment, Report, Series, SystemReport, Table, TableRow, Tables, rfc3339,
+    Event, Finding, Input, Moment, Report, Series, SystemReport, Table, TableRow, Tables, rfc3339,
 };
 
 /// Most systems, and most checks and thresholds.
@@ -46,6 +47,12 @@ pub(super) fn report(report: &Report) -> Checked {
     };
     limit(systems().map(marks).fold(0, usize::saturating_add), MARKS, "rows times epochs")?;
     let thresholds = report.parameters.iter().flat_map(|(key, value)| [key, value]);
+    let digests = report.inputs.iter().flat_map(Input::files).map(|file| &file.digest);
+    let mut own = thresholds.clone().chain(digests).chain([&report.rules]);
+    require(
+        !own.any(|text| text.contains(plain::deceives)),
+        "a digest or threshold contains a control character",
+    )?;
     for text in systems().map(|system| &system.system).chain(thresholds) {
         limit(text.len(), REPEATED, "bytes in a label or threshold")?;
     }

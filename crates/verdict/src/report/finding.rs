@@ -185,6 +185,7 @@ pub struct Moment {
     /// Index of the epoch.
     pub epoch: usize,
     /// Start of that epoch.
+    #[serde(deserialize_with = "saved::time")]
     pub time: String,
 }
 

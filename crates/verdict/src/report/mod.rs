@@ -295,6 +295,7 @@ pub struct EpochRow {
     /// UUID.
     pub uuid: String,
     /// Start; `1970-01-01T00:00:00.000Z` if `time_unknown` is true.
+    #[serde(deserialize_with = "saved::time")]
     pub time: String,
     /// Whether no document of the epoch says when it was made.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -64,6 +64,16 @@ fn every_output_is_the_same_from_the_saved_report() {
 }
 
 #[test]
+fn a_time_may_have_been_written_back_in_another_form() {
+    let report = judged("hung-server");
+    let (written, other) =
+        ("\"2026-11-21T12:20:58.211Z\"", "\"2026-11-21 13:20:58.2110000+01:00\"");
+    let json = json::render(&report);
+    let json = json.replace(&format!("\"time\": {written}"), &format!("\"time\": {other}"));
+    assert!(json.contains(other) && outputs(&reopened(&json).unwrap()) == outputs(&report));
+}
+
+#[test]
 fn reports_of_earlier_releases_show_all_their_findings() {
     let all = stored();
     for version in ["1.0", "1.1"] {

@@ -203,7 +203,7 @@ fn an_inconsistent_report_is_refused_with_the_cause() {
         ("findings/0/code", json!("<b>"), "a code or keyword contains '<'"),
         ("findings/0/id", json!("é"), "16 hexadecimal digits"),
         ("events/0/rows/0", json!(["0123456789abcdef"]), "a finding that is missing"),
-        ("epochs/0/time", json!("noon"), "a time is not as reports write it"),
+        ("epochs/0/time", json!("noon"), "a time is not in RFC 3339"),
         ("checks/0/ok", json!(u64::MAX), "exceeds the limit"),
     ] {
         let mut report = SAMPLES[0].report.clone();

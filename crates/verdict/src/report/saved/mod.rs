@@ -14,7 +14,7 @@ use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 
-use super::{FileState, Outcome, Piece, Report};
+use super::{FileState, Outcome, Piece, Report, rfc3339};
 use word::Word;
 
 /// A report of any version 1.x, from a source that need not be trusted. Unknown fields are skipped.
@@ -48,6 +48,13 @@ pub(super) fn version<'de, D: Deserializer<'de>>(from: D) -> Result<Word, D::Err
     let newer =
         || D::Error::custom(format!("version {version} needs a newer release of hindsight"));
     minor(version).map(|_| version).ok_or_else(newer)
+}
+
+/// A time as reports write it. Tools that know dates, such as PowerShell, write them back in a form of their own.
+pub(super) fn time<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
+    let time = String::deserialize(from)?.parse().ok().map(rfc3339);
+    let time = time.filter(|time| !time.starts_with('-'));
+    time.ok_or_else(|| D::Error::custom("a time is not in RFC 3339"))
 }
 
 /// A figure, unless it has a unit or a kind that a later version added. Outputs do without figures.

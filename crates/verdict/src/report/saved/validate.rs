@@ -4,11 +4,9 @@
 
 use std::collections::BTreeSet;
 
-use jiff::Timestamp;
-
 use crate::plain;
 use crate::report::{
-    Event, Finding, Input, Moment, Report, Series, SystemReport, Table, TableRow, Tables, rfc3339,
+    Event, Finding, Input, Moment, Report, Series, SystemReport, Table, TableRow, Tables,
 };
 
 /// Most systems, and most checks and thresholds.
@@ -65,11 +63,6 @@ pub(super) fn report(report: &Report) -> Checked {
     })
 }
 
-fn time(text: &str) -> Checked {
-    let parsed = text.parse::<Timestamp>().ok().filter(|_| !text.starts_with('-'));
-    require(parsed.is_some_and(|time| rfc3339(time) == text), "a time is not as reports write it")
-}
-
 fn id(text: &str) -> Checked {
     let is_id = text.len() == ID && text.bytes().all(|byte| byte.is_ascii_hexdigit());
     require(is_id, "an id is not 16 hexadecimal digits")
@@ -89,7 +82,7 @@ impl Epochs {
     }
 
     fn moments<'a>(self, moments: impl IntoIterator<Item = &'a Moment>) -> Checked {
-        moments.into_iter().try_for_each(|at| self.epoch(at.epoch).and_then(|()| time(&at.time)))
+        moments.into_iter().try_for_each(|at| self.epoch(at.epoch))
     }
 
     fn runs(self, runs: impl IntoIterator<Item = [usize; 2]>) -> Checked {
@@ -107,10 +100,11 @@ impl Epochs {
     }
 
     fn system(self, system: &SystemReport) -> Checked {
-        for (at, epoch) in system.epochs.iter().enumerate() {
-            require(epoch.index == at, "the epochs are not numbered in order")?;
-            time(&epoch.time)?;
-        }
+        let mut epochs = system.epochs.iter().enumerate();
+        require(
+            epochs.all(|(at, epoch)| epoch.index == at),
+            "the epochs are not numbered in order",
+        )?;
         self.in_order(system.range.iter().flatten().copied())?;
         system.findings.iter().try_for_each(|finding| self.finding(finding))?;
         // A finding is in one row at most, so rows cannot multiply the output.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use smol_str::SmolStr;
 
 use super::by_subject::BySubject;
+use super::figures::Figures;
 use super::intervals::{Intervals, NOT_RECORDED, PlacedVerdict};
 use super::measures::Measures;
 use super::numbers::{Number, Numbers};
@@ -53,6 +54,7 @@ pub(super) struct Fold<'a> {
     pub(super) extent: Extent,
     pub(super) numbers: Numbers,
     pub(super) measures: Measures,
+    pub(super) figures: Figures,
     /// By check and subject.
     pub(super) intervals: Vec<BySubject>,
     pub(super) totals: Vec<CheckTotals>,
@@ -89,6 +91,7 @@ impl<'a> Fold<'a> {
             extent,
             numbers: Numbers::default(),
             measures: Measures::default(),
+            figures: Figures::default(),
             intervals: checks.iter().map(|_| BySubject::default()).collect(),
             totals: checks.iter().map(totals).collect(),
             unknowns: Unknowns::default(),

@@ -24,8 +24,8 @@ use super::unknowns::Unknowns;
 use super::{EngineError, overview, pool};
 use crate::pace::Pace;
 use crate::report::{
-    BlindSpot, EpochRow, Finding, Headline, Overview, Problem, Report, Story, SystemReport, fingerprint,
-    rfc3339,
+    BlindSpot, EpochRow, Finding, Headline, Overview, Problem, Report, Story, SystemReport,
+    fingerprint, rfc3339,
 };
 use crate::verdict::EpochContext;
 
@@ -109,8 +109,14 @@ impl<'a> Follower<'a> {
         self.count += 1;
         let Self { pool, checks, options, cache, timeline, .. } = self;
         let row = pool.install(|| {
-            let observed =
-                observe(epoch, checks, &options.settings, Extent::Findings, &context, cache);
+            let observed = observe(
+                epoch,
+                checks,
+                &options.settings,
+                (Extent::Findings, None),
+                &context,
+                cache,
+            );
             timeline.judge(observed, track)
         });
         let (findings, blind) = self.now(&row);

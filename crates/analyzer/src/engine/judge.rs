@@ -11,10 +11,12 @@ use nats_hindsight_model::rows::Layout;
 use nats_hindsight_model::systems::System;
 use rayon::ThreadPool;
 
+use super::figures::Sampler;
 use super::observe::observe;
 use super::options::{Checks, Extent, Options};
 use super::overview::Unread;
 use super::prefetch::Prefetch;
+use super::range::Range;
 use super::timeline::{Judged, Timeline, Track};
 use super::{Progress, Stopped, places};
 use crate::check::Check;
@@ -46,6 +48,9 @@ impl Job<'_> {
         let mut timeline =
             Timeline::new(system.label.clone(), self.checks, self.options, self.extent, tracks);
         let contexts = contexts(system, self.intake);
+        let shown = Range::last(self.options, contexts.iter().map(|context| context.time));
+        let sampler = Sampler::new(self.checks, self.extent, shown);
+        let extent = (self.extent, Some(&sampler));
         let prefetch = Prefetch::of(self.window(system));
         let at_a_time = system.epochs.len().clamp(1, prefetch.window());
         let cache = cache(self.checks).for_epochs(system.epochs.len());
@@ -66,7 +71,7 @@ impl Job<'_> {
                                 index,
                                 self.checks,
                                 &self.options.settings,
-                                self.extent,
+                                extent,
                                 context,
                                 cache,
                             )

@@ -13,6 +13,7 @@
 //! | `rounding`, `suspicions` | keep what rounded numbers do not decide, and what one epoch cannot prove |
 //! | `fold` | turns verdicts into intervals, by the `numbers` of their subjects |
 //! | `measures`, `thinned` | keep the numbers that checks measure, for curves |
+//! | `figures` | keeps what the overview, the topology and the tables show of the system |
 //! | `report` | makes the report of a system from its intervals and gaps |
 //!
 //! While an epoch is judged, the next few are observed in parallel, so memory does not grow with the
@@ -21,6 +22,7 @@
 mod by_subject;
 mod collector_gaps;
 mod coverage;
+mod figures;
 mod findings;
 mod fold;
 mod follow;
@@ -108,14 +110,23 @@ pub fn analyze(
     Ok(report(intake, options, Extent::Findings, progress)?.0)
 }
 
-/// Judges a recording, and collects in the same pass the figures that a page shows: the curves of findings, and why
-/// they matter.
+/// Judges a recording, and collects in the same pass the figures that a page shows: the curves of findings, why
+/// they matter, the topology and the tables.
 pub fn analyze_with_figures(
     intake: &Intake,
     options: &Options,
     progress: &Progress<'_>,
 ) -> Result<Report, EngineError> {
     Ok(report(intake, options, Extent::Figures, progress)?.0)
+}
+
+/// Judges a recording, and returns a report whose tables have every row, without series.
+pub fn analyze_with_all_rows(
+    intake: &Intake,
+    options: &Options,
+    progress: &Progress<'_>,
+) -> Result<Report, EngineError> {
+    Ok(report(intake, options, Extent::AllRows, progress)?.0)
 }
 
 /// Judges the systems of a recording one after the other. `each` gets the report of each as soon as it

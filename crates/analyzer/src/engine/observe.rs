@@ -14,6 +14,7 @@ use rayon::prelude::*;
 
 use super::collector_gaps::{CollectorGaps, noted_causes};
 use super::coverage::Requests;
+use super::figures::{Sample, Sampler};
 use super::options::Extent;
 use super::overview::Joins;
 use super::roll::Replies;
@@ -31,6 +32,8 @@ pub(super) struct Observed {
     pub(super) bounds: Option<[Vec<CheckOutput>; 2]>,
     /// The servers and services, for the overview.
     pub(super) joins: Joins,
+    /// What the figures show of it, if they show anything.
+    pub(super) sample: Option<Sample>,
     /// How the requests went.
     pub(super) requests: Requests,
     /// The gaps that no server is to blame for.
@@ -77,7 +80,7 @@ pub(super) fn observe(
     index: &EpochIndex,
     checks: &[&'static Check],
     settings: &Settings,
-    extent: Extent,
+    (extent, sampler): (Extent, Option<&Sampler>),
     context: &EpochContext,
     cache: &DecodeCache,
 ) -> Observed {
@@ -105,14 +108,16 @@ pub(super) fn observe(
         (checks.iter().map(run).collect(), of_most())
     };
     let of_bound =
-        |bound| observe(bound, checks, settings, Extent::Findings, &context, cache).outputs;
+        |bound| observe(bound, checks, settings, (Extent::Findings, None), &context, cache).outputs;
+    let view = View::new(&epoch, all, &joins);
     let observed = Observed {
+        sample: sampler.and_then(|sampler| sampler.sample(context.epoch, index, &view)),
         outputs,
         bounds: index.bounds().map(|both| both.each_ref().map(of_bound)),
         joins: of_most,
         requests: Requests::of(&epoch, &wanted),
         gaps: CollectorGaps::of(&epoch, index.was_interrupted(&epoch)),
-        replies: Replies::of(&epoch, &View::new(&epoch, all, &joins), checks),
+        replies: Replies::of(&epoch, &view, checks),
         epoch: summarize(index, &epoch, context),
         problems: index.problems.iter().cloned().chain(problems).collect(),
     };

@@ -18,6 +18,8 @@ pub(super) enum Extent {
     Findings,
     /// Also the figures, which cost time and memory in every epoch.
     Figures,
+    /// Tables with every row, and no series.
+    AllRows,
 }
 
 /// What is to be judged, and how.

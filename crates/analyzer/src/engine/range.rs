@@ -17,19 +17,30 @@ pub(super) struct Range {
 
 impl Range {
     pub(super) fn of(options: &Options, epochs: &[EpochRow]) -> Self {
+        let epochs: Vec<_> = epochs.iter().map(|row| (row.index, row.time.clone())).collect();
+        Self::among(options, &epochs)
+    }
+
+    /// The last epoch in the range, of epochs that start at these times.
+    pub(super) fn last(options: &Options, times: impl Iterator<Item = Timestamp>) -> Option<usize> {
+        let epochs: Vec<_> = times.map(rfc3339).enumerate().collect();
+        Self::among(options, &epochs).epochs.last().copied()
+    }
+
+    /// `epochs` are indexes and times.
+    fn among(options: &Options, epochs: &[(usize, String)]) -> Self {
         let text = |time: Option<Timestamp>| time.map(rfc3339);
         let (mut from, mut to) = (text(options.from), text(options.to));
         if let Some(at) = text(options.at) {
             // The last epoch at or before that time says what was known then.
-            let last = epochs.iter().rfind(|row| row.time <= at).map(|row| row.time.clone());
+            let last = epochs.iter().rfind(|(_, time)| *time <= at).map(|(_, time)| time.clone());
             from = Some(last.clone().unwrap_or_else(|| at.clone()));
             to = Some(last.unwrap_or(at));
         }
-        let is_inside = |row: &&EpochRow| {
-            from.as_ref().is_none_or(|from| row.time >= *from)
-                && to.as_ref().is_none_or(|to| row.time <= *to)
+        let is_inside = |(_, time): &&(usize, String)| {
+            from.as_ref().is_none_or(|from| time >= from) && to.as_ref().is_none_or(|to| time <= to)
         };
-        let epochs = epochs.iter().filter(is_inside).map(|row| row.index).collect();
+        let epochs = epochs.iter().filter(is_inside).map(|(index, _)| *index).collect();
         Self { from, to, epochs }
     }
 

@@ -62,8 +62,9 @@ impl Fold<'_> {
             topology: None,
             tables: None,
         };
+        self.figures.complete(&mut report, (&self.presences, &self.names), self.extent);
         // Freeing these takes a while.
-        let rest = (self.numbers, self.intervals, self.unknowns);
+        let rest = (self.numbers, self.intervals, self.unknowns, self.figures);
         pool.spawn(move || drop(rest));
         show_names(&mut report, &self.names);
         let caveat = covered.last().map(|[_, last]| Caveat::of(&report, &self.presences, *last));

@@ -130,7 +130,7 @@ impl<'a> Timeline<'a> {
 
     /// Lets all checks judge the next epoch.
     pub(super) fn judge(&mut self, observed: Observed, track: usize) -> EpochRow {
-        let Observed { epoch, outputs, bounds, joins, requests, gaps, replies, problems } =
+        let Observed { epoch, outputs, bounds, joins, sample, requests, gaps, replies, problems } =
             observed;
         let context = epoch.context;
         self.add_problems(&problems, &epoch);
@@ -147,6 +147,9 @@ impl<'a> Timeline<'a> {
         let servers = census.map(|census| &**census).zip(clusters.as_deref());
         let roll = RollCall::of(replies, servers, context.time);
         let extent = self.fold.extent;
+        if let Some(sample) = sample {
+            self.fold.figures.add(sample, clusters.as_deref(), &context, extent);
+        }
         // Checks do not depend on each other, so they judge in parallel.
         let mut judgements: Vec<Option<Judgement>> = outputs
             .into_par_iter()

@@ -59,7 +59,7 @@ pub(super) fn grid<'a, V>(
 ) -> Grid<'a> {
     // A terminal shows a column of unknown values, because its reader asked for this very table.
     let says_nothing =
-        |cell: &Cell| cell.is_blank() || (medium == Medium::Page && cell.is_unknown());
+        |cell: &Cell<'_>| cell.is_blank() || (medium == Medium::Page && cell.is_unknown());
     let is_kept = |(at, heading): (usize, &Heading)| {
         !heading.names[medium as usize].is_empty()
             && lines.iter().any(|line| !says_nothing(&line.cells[at]))
@@ -114,7 +114,8 @@ pub(super) fn owners_differ<V>(table: &Table<V>) -> bool {
 }
 
 fn caption<V>(kind: Kind, table: &Table<V>) -> Sentence {
-    let count = Sentence::from(counted(kind, table.total));
+    let bound = if table.partial { "At least " } else { "" };
+    let count = Sentence::from(bound).text(&counted(kind, table.total));
     let noun = match kind {
         _ if table.rows.len() < table.total => return count,
         Kind::Accounts | Kind::Connections => return count,

@@ -117,7 +117,7 @@ pub enum LinkKind {
 pub struct Link {
     /// Gateway or leaf.
     pub kind: LinkKind,
-    /// Name of a cluster, or of the leaf node.
+    /// Name of a cluster, or of the leaf node. A leaf node that is among the servers is named by its cluster.
     pub from: String,
     /// Name of the other cluster.
     pub to: String,

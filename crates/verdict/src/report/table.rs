@@ -37,6 +37,8 @@ pub struct Tables {
 pub struct Table<V> {
     /// Number of rows, listed or not.
     pub total: usize,
+    /// Whether there may be further rows that the input does not show.
+    pub partial: bool,
     /// The rows. A report lists at most 100.
     pub rows: Vec<TableRow<V>>,
     /// All rows that are folded or not listed.

@@ -49,6 +49,11 @@ impl Absence {
         self.why() == Why::SILENT
     }
 
+    /// Whether something shows that the server is down or cut off, and not only left out of the input.
+    pub(crate) fn is_outage(self) -> bool {
+        self.was_asked() || self == Self::Gone
+    }
+
     pub(super) const fn why(self) -> Why {
         match self {
             Self::Hung | Self::Silent | Self::Unreachable | Self::Offline => Why::SILENT,

@@ -1,0 +1,105 @@
+//! What a report shows of the system itself: the overview, the topology and the tables.
+//!
+//! | module | does |
+//! |---|---|
+//! | `sampler`, `read` | take a sample from an epoch while it is observed |
+//! | `history` | keeps series and peaks of the samples, up to the epoch shown |
+//! | `rows`, `flags` | make rows from the last sample, and mark them with findings |
+//! | `rank`, `tables` | rank the rows, and choose those that are listed |
+//! | `counts`, `notes` | make the overview |
+//! | `topology` | makes the map |
+//! | `contributors` | names the largest streams in findings about storage |
+//!
+//! Nothing here judges, and nothing here changes what a check sees.
+
+mod contributors;
+mod counts;
+mod flags;
+mod history;
+mod notes;
+mod rank;
+mod read;
+mod rows;
+mod sampler;
+mod tables;
+mod topology;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use nats_hindsight_model::clusters::Clusters;
+use smol_str::SmolStr;
+
+pub(super) use read::Sample;
+pub(super) use sampler::Sampler;
+
+use super::options::Extent;
+use super::roll::Presence;
+use crate::report::{Overview, Subject, SystemReport};
+use crate::verdict::EpochContext;
+use flags::Flags;
+use history::History;
+use rows::Moment;
+
+/// The samples of one system so far.
+#[derive(Default)]
+pub(super) struct Figures {
+    history: History,
+    /// The last sample, and its epoch.
+    last: Option<(Sample, usize)>,
+}
+
+impl Figures {
+    pub(super) fn add(
+        &mut self,
+        mut sample: Sample,
+        clusters: Option<&Clusters>,
+        context: &EpochContext,
+        extent: Extent,
+    ) {
+        // Only the tracker can tell clusters of one name apart.
+        let seats = clusters
+            .iter()
+            .flat_map(|clusters| &clusters.all)
+            .flat_map(|cluster| cluster.seats.iter().map(|(id, seat)| (id, (&cluster.key, seat))));
+        let seats: BTreeMap<_, _> = seats.collect();
+        for one in &mut sample.servers {
+            if let Some(&(cluster, server)) = seats.get(&one.id) {
+                one.subject = Subject::Server { cluster: cluster.clone(), server: server.clone() };
+            }
+        }
+        if extent != Extent::Findings {
+            self.history.add(&sample, context);
+        }
+        self.last = Some((sample, context.epoch));
+    }
+
+    /// Adds the figures to a report whose findings are final and still know accounts by id.
+    pub(super) fn complete(
+        &self,
+        report: &mut SystemReport,
+        (presences, names): (&[Arc<Presence>], &BTreeMap<SmolStr, SmolStr>),
+        extent: Extent,
+    ) {
+        let Some((sample, epoch)) = &self.last else { return };
+        let Some(presence) = presences.get(*epoch) else { return };
+        let moment = Moment {
+            epoch: *epoch,
+            sample,
+            presence,
+            history: &self.history,
+            absent: self.history.absent(*epoch),
+            flags: Flags::of(&report.findings, *epoch),
+        };
+        report.overview = Overview { notes: notes::notes(&moment), ..counts::overview(&moment) };
+        if extent == Extent::Findings {
+            return;
+        }
+        let names = sample.names.iter().chain(names).map(|(id, name)| (id.clone(), name.clone()));
+        let (names, pauses) = (&names.collect(), &report.pauses);
+        let all_rows = extent == Extent::AllRows;
+        report.tables = Some(tables::Maker { moment: &moment, names, pauses, all_rows }.tables());
+        report.topology = Some(topology::topology(&moment, names));
+        report.findings.iter_mut().for_each(|it| contributors::add(it, sample, names));
+    }
+}

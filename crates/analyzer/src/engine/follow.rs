@@ -109,8 +109,14 @@ impl<'a> Follower<'a> {
         self.count += 1;
         let Self { pool, checks, options, cache, timeline, .. } = self;
         let row = pool.install(|| {
-            let observed =
-                observe(epoch, checks, &options.settings, Extent::Findings, &context, cache);
+            let observed = observe(
+                epoch,
+                checks,
+                &options.settings,
+                (Extent::Findings, None),
+                &context,
+                cache,
+            );
             timeline.judge(observed, track)
         });
         let (findings, blind) = self.now(&row);

@@ -35,7 +35,7 @@ pub(super) fn section(page: &Page<'_>) -> Markup {
                 @if leaves > 0 { " and " (quantity(leaves as u64, "leaf node", "leaf nodes")) }
                 (page.shown_at()) "."
                 @if has_star { " ★ is the meta leader." }
-                @if !is_row { " Only gateways with a problem are drawn." }
+                @if !is_row { " Between clusters, only links with a problem are drawn." }
             }
         }
         div class="map" { @if is_row { (in_a_row(page, topology)) } @else { (wrapped(page, topology)) } }
@@ -46,7 +46,7 @@ fn in_a_row(page: &Page<'_>, topology: &Topology) -> Markup {
     let clusters = &topology.clusters;
     let between = |one: &TopologyCluster, other: &TopologyCluster| {
         let ends = [(&one.name, &other.name), (&other.name, &one.name)];
-        gateways(topology).find(|link| ends.contains(&(&link.from, &link.to)))
+        between_clusters(topology).find(|link| ends.contains(&(&link.from, &link.to)))
     };
     html! {
         @if let [first, _, last] = clusters.as_slice() {
@@ -69,7 +69,7 @@ fn wrapped(page: &Page<'_>, topology: &Topology) -> Markup {
     clusters.sort_by_key(|one| one.finding.is_none() && !one.servers.iter().any(has_trouble));
     let is_broken =
         |link: &&Link| link.finding.is_some() || link.up.is_some_and(|up| up < link.expected);
-    let broken: Vec<&Link> = gateways(topology).filter(is_broken).collect();
+    let broken: Vec<&Link> = between_clusters(topology).filter(is_broken).collect();
     html! {
         div class="boxes" { @for one in clusters.iter().take(most) { (cluster(page, topology, one)) } }
         (others(clusters.len(), most, "cluster", "clusters"))
@@ -80,12 +80,14 @@ fn wrapped(page: &Page<'_>, topology: &Topology) -> Markup {
                 div class="chip" { b { (name(&gateway.to)) } }
             }
         }
-        (others(broken.len(), most, "gateway with a problem", "gateways with a problem"))
+        (others(broken.len(), most, "link with a problem", "links with a problem"))
     }
 }
 
-fn gateways(topology: &Topology) -> impl Iterator<Item = &Link> {
-    topology.links.iter().filter(|link| link.kind == LinkKind::Gateway)
+/// The links between two boxes: gateways, and the connections of leaf nodes that are among the servers.
+fn between_clusters(topology: &Topology) -> impl Iterator<Item = &Link> {
+    let is_listed = |name: &String| topology.leaf_nodes.iter().any(|leaf| leaf.name == *name);
+    topology.links.iter().filter(move |link| link.kind != LinkKind::Leaf || !is_listed(&link.from))
 }
 
 const fn has_trouble(server: &TopologyServer) -> bool {
@@ -192,8 +194,10 @@ fn link(page: &Page<'_>, link: &Link) -> Markup {
         div class=(classes("link", flag, link.up == Some(0))) {
             p {
                 @match (link.kind, &link.server) {
-                    (LinkKind::Leaf, Some(server)) => { "leaf of " (name(server)) }
-                    (LinkKind::Leaf, None) => "leaf",
+                    (LinkKind::Leaf, server) => {
+                        "leaf" span { " " (name(&link.from)) }
+                        @if let Some(server) = server { " to " (name(server)) }
+                    }
                     _ => { "gateway" span { " between " (name(&link.from)) " and " (name(&link.to)) } }
                 }
                 @if let Some(rtt) = link.rtt_ns { " · " (Unit::Nanoseconds.words(Amount(rtt as f64))) }

@@ -185,10 +185,10 @@ pub(super) fn problems(report: &Report) -> Markup {
 pub(super) fn unproven(system: &SystemReport) -> Markup {
     html! {
         @if !system.unproven.is_empty() {
-            h3 class="title" { "Seen, but not confirmed" }
+            h3 class="title" { "Unconfirmed" }
             ul class="wide" {
                 @for one in system.unproven.iter().take(LISTED) {
-                    li { (in_full(&one.says)) " " span class="soft" { "To confirm it: " (says(&one.proof)) } }
+                    li { (in_full(&one.says)) " " span class="soft" { "To confirm it: " (says(&one.proof)) "." } }
                 }
             }
             (omitted(system.unproven.len(), LISTED))

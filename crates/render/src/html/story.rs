@@ -9,6 +9,9 @@ use nats_hindsight_analyzer::report::{
     Good, Headline, Invocation, Sentence, Severity, Step, Story,
 };
 
+/// Most rows of what is unconfirmed; a list below the findings has the others.
+const UNPROVEN: usize = 2;
+
 pub(super) fn section(page: &Page<'_>) -> Markup {
     let (headline, story) = (&page.system.headline, &page.system.story);
     // A report of an earlier release has no story, but its headline says some of the same.
@@ -24,7 +27,13 @@ pub(super) fn section(page: &Page<'_>) -> Markup {
         // Last, because all parts above are about one event and refer to it as "it".
         ("Also", &story.also),
     ];
-    let parts: Vec<_> = parts.into_iter().filter(|(_, sentence)| !sentence.is_empty()).collect();
+    let mut parts: Vec<_> = parts.into_iter().filter(|(_, part)| !part.is_empty()).collect();
+    let title = match parts.len() {
+        1.. => "What happened",
+        0 if story.good.is_empty() => "What was seen",
+        0 => "What looks good",
+    };
+    parts.extend(page.system.unproven.iter().take(UNPROVEN).map(|one| ("Possibly", &one.says)));
     let has_left = !parts.is_empty() || !story.good.is_empty();
     let has_right = !story.steps.is_empty() || !story.notes.is_empty();
     let copy =
@@ -34,7 +43,7 @@ pub(super) fn section(page: &Page<'_>) -> Markup {
             @if has_left {
                 div {
                     header {
-                        h3 { @if parts.is_empty() { "What looks good" } @else { "What happened" } }
+                        h3 { (title) }
                         @if !has_right { (copy) }
                     }
                     dl {

@@ -75,13 +75,11 @@ impl Selection {
             return Ok(None);
         };
         let (_, systems) = engine::systems(intake, None)?;
-        match systems.iter().find(|system| system.label == *name) {
-            Some(system) => Ok(Some(system.epochs.iter().map(|(at, _)| *at).collect())),
-            None => {
-                let known: Vec<String> = systems.into_iter().map(|system| system.label).collect();
-                Err(no_such_system(name, &known))
-            }
-        }
+        let Some(system) = systems.iter().find(|system| system.label == *name) else {
+            let known: Vec<String> = systems.iter().map(|system| system.label.clone()).collect();
+            return Err(no_such_system(name, &known));
+        };
+        Ok(Some(system.epochs.iter().map(|(at, _)| *at).collect()))
     }
 }
 

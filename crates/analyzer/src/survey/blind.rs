@@ -88,16 +88,14 @@ fn lacks(epochs: &[EpochSurvey], (group, rows): Need) -> Vec<Lack> {
 /// Whether an endpoint was answered. "No responders" is an answer of the server, too.
 fn is_answered(epoch: &EpochSurvey, endpoint: &Endpoint) -> bool {
     let answers = [Status::Ok, Status::Partial, Status::NoResponders];
-    match epoch.requests.get(endpoint.as_str()) {
-        Some(outcomes) => answers.iter().any(|status| outcomes.contains_key(status.as_str())),
-        // An archive has replies about single accounts, and no record of their requests.
-        None => {
-            let has_reply = |server: &ServerSurvey| {
-                server.answers.get(endpoint.as_str()).is_some_and(|how| how == Status::Ok.as_str())
-            };
-            !epoch.is_saved && epoch.servers.values().any(has_reply)
-        }
+    if let Some(outcomes) = epoch.requests.get(endpoint.as_str()) {
+        return answers.iter().any(|status| outcomes.contains_key(status.as_str()));
     }
+    // An archive has replies about single accounts, and no record of their requests.
+    let has_reply = |server: &ServerSurvey| {
+        server.answers.get(endpoint.as_str()).is_some_and(|how| how == Status::Ok.as_str())
+    };
+    !epoch.is_saved && epoch.servers.values().any(has_reply)
 }
 
 /// The endpoints of a group whose lists of connections the check reads row by row.

@@ -197,7 +197,7 @@ fn pieces(word: &str, columns: usize) -> Vec<String> {
                 if last.len() < columns * 16
                     && plain::width(last) + plain::width(&c) <= columns =>
             {
-                last.push_str(&c)
+                last.push_str(&c);
             }
             _ => pieces.push(c),
         }

@@ -91,8 +91,7 @@ fn mutate(value: &mut Value, choice: Index) {
 }
 
 fn assert_harmless(name: &str, output: &str) {
-    let lines = if name == "csv" { output.split("\r\n") } else { output.split("\n") };
-    for line in lines {
+    for line in output.split(if name == "csv" { "\r\n" } else { "\n" }) {
         if let Some((before, _)) = line.split_once(plain::deceives) {
             panic!("{name}: a raw character after {:?}", before.rsplit("<d").next());
         }

@@ -204,7 +204,7 @@ impl Epochs {
     }
 
     fn table<V>(self, table: Option<&Table<V>>) -> Checked {
-        let Some(Table { total, rows, rest }) = table else { return Ok(()) };
+        let Some(Table { total, rows, rest, .. }) = table else { return Ok(()) };
         require(rows.len().max(rest.count) <= *total, "a table has more rows than its total")?;
         counts([*total])?;
         rows.iter().try_for_each(|row| self.row(row))

@@ -17,6 +17,7 @@ use crate::inspect::InspectArgs;
 use crate::inventory::InventoryArgs;
 use crate::manual::ManArgs;
 use crate::output::Color;
+use crate::show::ShowArgs;
 use crate::test::TestArgs;
 use crate::watch::WatchArgs;
 
@@ -54,6 +55,8 @@ pub(crate) enum Command {
     Gate(Box<GateArgs>),
     /// Judge recordings: what was wrong, since when, and how sure that is.
     Analyze(Box<AnalyzeArgs>),
+    /// List the servers, streams, consumers, accounts, connections or services at any recorded time.
+    Show(Box<ShowArgs>),
     /// Show what a recording contains, whether it is complete, and which checks it lacks data for.
     Inspect(InspectArgs),
     /// Write an inventory of servers and services, to be corrected and given to --config.

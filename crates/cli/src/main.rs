@@ -24,6 +24,7 @@ mod progress;
 mod query;
 mod range;
 mod results;
+mod show;
 mod sources;
 mod test;
 mod watch;
@@ -99,6 +100,7 @@ fn run(cli: Cli) -> Result<ExitCode, CliError> {
         Command::Watch(args) => watch::run(*args, loader),
         Command::Gate(args) => gate::run(*args, loader),
         Command::Analyze(args) => analyze::run(&args, loader, cli.color),
+        Command::Show(args) => show::run(&args, loader, cli.color),
         Command::Inspect(args) => inspect::run(&args, loader.rules(), cli.color),
         Command::Inventory(args) => inventory::run(&args),
         Command::Timeline(args) => changes::show_timeline(&args, loader),

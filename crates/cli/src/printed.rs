@@ -1,8 +1,11 @@
-//! The JSON that `gate` and `watch` print, and the schemas of all commands.
+//! The JSON that `gate`, `show` and `watch` print, and the schemas of all commands.
 //!
 //! The comments on these types are the descriptions in the schemas.
 
-use nats_hindsight_analyzer::report::Finding;
+use nats_hindsight_analyzer::report::{
+    AccountValues, ConnectionValues, ConsumerValues, Finding, ServerValues, ServiceValues,
+    StreamValues, Table,
+};
 use nats_hindsight_analyzer::schema;
 use nats_hindsight_changes::diff::Diff;
 use nats_hindsight_changes::timeline::Happened;
@@ -21,12 +24,42 @@ pub fn schemas() -> Vec<(&'static str, Value)> {
             schema::of::<Answer<'_>>("the last line that `hindsight gate` prints"),
         ),
         (
+            "show.schema.json",
+            schema::of::<Vec<Shown<'_>>>("what `hindsight show --format json` prints"),
+        ),
+        (
             "timeline.schema.json",
             schema::of::<Vec<Happened>>("what `hindsight timeline --format json` prints"),
         ),
         ("watch.schema.json", schema::of::<Told<'_>>(event)),
     ]);
     all
+}
+
+/// One table of one system.
+#[derive(Serialize, JsonSchema)]
+pub struct Shown<'a> {
+    /// Label of the system.
+    pub system: &'a str,
+    /// Index of the epoch that the table shows.
+    pub epoch: usize,
+    /// Start of that epoch; null if the input does not say when it was made.
+    pub time: Option<&'a str>,
+    /// The table, under its name.
+    #[serde(flatten)]
+    pub table: ShownTable<'a>,
+}
+
+/// A table with every row.
+#[derive(Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ShownTable<'a> {
+    Servers(&'a Table<ServerValues>),
+    Streams(&'a Table<StreamValues>),
+    Consumers(&'a Table<ConsumerValues>),
+    Accounts(&'a Table<AccountValues>),
+    Connections(&'a Table<ConnectionValues>),
+    Services(&'a Table<ServiceValues>),
 }
 
 /// The result of a gate.

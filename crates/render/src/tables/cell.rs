@@ -118,6 +118,16 @@ pub fn replica_state(replica: &Replica) -> Option<String> {
     }
 }
 
+/// Replicas in one line: `a2* a1 a3 (lag 35)`.
+pub(crate) fn replicas(all: &[Replica]) -> String {
+    let words = all.iter().map(|replica| {
+        let state = replica_state(replica).map(|state| format!(" ({state})"));
+        let star = if replica.leader { "*" } else { "" };
+        format!("{}{star}{}", replica.server, state.unwrap_or_default())
+    });
+    words.collect::<Vec<_>>().join(" ")
+}
+
 fn percent(usage: &Usage) -> u64 {
     usage.millionths() / 10_000
 }

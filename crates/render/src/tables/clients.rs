@@ -35,7 +35,12 @@ const SERVERS: usize = 6;
 pub(super) fn connections(table: &Table<ConnectionValues>, medium: Medium) -> Grid<'_> {
     let with_peak = table.rows.iter().any(|row| row.values.peak_pending > Some(0));
     let lines = table.rows.iter().map(|row| line(row, connection(row, with_peak)));
-    grid((Kind::Connections, medium), table, &CONNECTIONS, lines.collect())
+    let mut grid = grid((Kind::Connections, medium), table, &CONNECTIONS, lines.collect());
+    let closed = table.rows.iter().filter(|row| row.offline).count();
+    if closed > 0 {
+        grid.caption = grid.caption.text(&format!(" ({closed} closed)"));
+    }
+    grid
 }
 
 fn connection(row: &TableRow<ConnectionValues>, with_peak: bool) -> [Cell<'_>; 9] {

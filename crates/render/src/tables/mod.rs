@@ -4,13 +4,16 @@
 mod accounts;
 mod cell;
 mod clients;
+mod csv;
 mod grid;
 mod servers;
 mod streams;
 
 use nats_hindsight_analyzer::report::{Flag, Sentence, Subject, Tables};
 
+pub(crate) use cell::replicas;
 pub use cell::{Cell, replica_state};
+pub use csv::csv;
 
 /// One of the tables.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -105,14 +108,15 @@ pub struct Line<'a> {
     pub cells: Vec<Cell<'a>>,
 }
 
-/// Lays out a table. There is none if the input has no data for it.
+/// Lays out a table. There is none if the input has no data for it, or if it would be empty on a page.
 pub fn layout(tables: &Tables, kind: Kind, medium: Medium) -> Option<Grid<'_>> {
-    Some(match kind {
+    let grid = match kind {
         Kind::Servers => servers::servers(tables.servers.as_ref()?, medium),
         Kind::Streams => streams::streams(tables.streams.as_ref()?, medium),
         Kind::Consumers => streams::consumers(tables.consumers.as_ref()?, medium),
         Kind::Accounts => accounts::accounts(tables.accounts.as_ref()?, medium),
         Kind::Connections => clients::connections(tables.connections.as_ref()?, medium),
         Kind::Services => clients::services(tables.services.as_ref()?, medium),
-    })
+    };
+    (medium == Medium::Terminal || !grid.lines.is_empty()).then_some(grid)
 }

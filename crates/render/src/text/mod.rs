@@ -5,6 +5,7 @@ mod checked;
 mod details;
 mod files;
 mod finding;
+mod grid;
 mod head;
 mod ledger;
 mod matrix;
@@ -18,6 +19,7 @@ mod timeline;
 
 use std::collections::BTreeMap;
 
+pub use grid::grid;
 pub use overview::overview;
 pub use survey::survey;
 

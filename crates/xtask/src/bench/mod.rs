@@ -145,7 +145,7 @@ impl Stage<'_> {
         }
         let groups = match part {
             Part::Archive => vec![self.archive(&input.path)?],
-            Part::Day => vec![self.day(&input.path)?],
+            Part::Day => vec![self.day(&input.path)?, self.formats(&input.path)?],
             Part::Tenfold => vec![self.tenfold(&input.path)?],
             Part::Sql => {
                 let query = query.clone().map_or_else(sql::build_query, Ok)?;
@@ -172,6 +172,16 @@ impl Stage<'_> {
             Contender::new(name, &self.xtask, &["bench", "--floor", floor, "--of"]).arg(day)
         });
         self.against(day, floors)
+    }
+
+    /// What the page costs beyond the text report, which collects no figures.
+    fn formats(&self, day: &Path) -> Any<Vec<Taken>> {
+        let both = ["text", "html"].map(|format| {
+            let name = format!("`hindsight analyze --format {format}`");
+            let arguments = ["analyze", "--format", format];
+            Contender::new(&name, &self.hindsight, &arguments).arg(day).with_findings()
+        });
+        contest::run(&both, self.bench.runs, self.outputs)
     }
 
     fn tenfold(&self, tenfold: &Path) -> Any<Vec<Taken>> {

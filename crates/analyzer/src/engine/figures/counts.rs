@@ -71,6 +71,8 @@ fn servers(overview: &Overview) -> Option<Sentence> {
     let responding = overview.servers?;
     let all = quantity(responding + overview.servers_missing, "server", "servers");
     let says = match overview.servers_missing {
+        // The document of one clustered server need not show its peers.
+        0 if responding == 1 && !overview.clusters.is_empty() => format!("at least {all}").into(),
         0 => Sentence::from(all),
         _ => Sentence::from(format!("{} of {all}", number(responding))),
     };

@@ -10,7 +10,7 @@ use super::rank::{self, Ranked};
 use super::read::sum;
 use super::rows::Moment;
 use crate::engine::report::show_name;
-use crate::report::{Pause, RowGroup, StreamValues, Table, TableRow, Tables};
+use crate::report::{ConnectionValues, Pause, RowGroup, StreamValues, Table, TableRow, Tables};
 
 /// Consumers under a stream.
 const NESTED: usize = 3;
@@ -42,19 +42,25 @@ impl Maker<'_> {
             streams: streams.map(|rows| self.streams(rows, lacks_streams)),
             consumers: consumers.map(|rows| self.table(rows, lacks_streams || lacks_consumers)),
             accounts: moment.accounts().map(|rows| self.table(rows, is_partial)),
-            connections: moment.connections().map(|mut rows| {
-                for account in rows.iter_mut().filter_map(|row| row.values.account.as_mut()) {
-                    if let Some(name) = self.names.get(account.as_str()) {
-                        *account = name.to_string();
-                    }
-                }
-                let counted = sum(sample.servers.iter().map(|server| server.values.connections));
-                let listed = rows.iter().filter(|row| !row.offline).count() as u64;
-                // The subject of a connection is its server, whose series are not its own.
-                rank::table(rows, is_partial || counted > Some(listed), self.all_rows)
-            }),
+            connections: self.connections(),
             services: moment.services().map(|rows| self.table(rows, is_partial)),
         }
+    }
+
+    fn connections(&self) -> Option<Table<ConnectionValues>> {
+        let mut rows = self.moment.connections()?;
+        for account in rows.iter_mut().filter_map(|row| row.values.account.as_mut()) {
+            if let Some(name) = self.names.get(account.as_str()) {
+                *account = name.to_string();
+            }
+        }
+        let counted = sum(self.moment.sample.servers.iter().map(|it| it.values.connections));
+        let listed = rows.iter().filter(|row| !row.offline).count() as u64;
+        // A collector may ask only for the connections of services, so an empty list proves nothing.
+        let is_known = !rows.is_empty() || counted == Some(0);
+        let partial = self.moment.is_partial() || counted > Some(listed);
+        // The subject of a connection is its server, whose series are not its own.
+        is_known.then(|| rank::table(rows, partial, self.all_rows))
     }
 
     fn table<V: Ranked>(&self, rows: Vec<TableRow<V>>, partial: bool) -> Table<V> {

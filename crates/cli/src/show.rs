@@ -1,0 +1,212 @@
+//! `hindsight show`: the servers, streams or other parts of a system at a recorded time.
+
+use std::io::{self, IsTerminal as _};
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+use clap::{Args, ValueEnum};
+use nats_hindsight::printed::{Shown, ShownTable};
+use nats_hindsight_analyzer::engine::{self, Options};
+use nats_hindsight_analyzer::plain;
+use nats_hindsight_analyzer::report::SystemReport;
+use nats_hindsight_analyzer::words::first_of;
+use nats_hindsight_model::intake::Intake;
+use nats_hindsight_render::tables::{self, Kind, Medium};
+use nats_hindsight_render::{json, text};
+use nats_hindsight_settings::Loader;
+use nats_hindsight_settings::time::Time;
+
+use crate::error::{CliError, print_message};
+use crate::output::{Color, print, print_plain, printed};
+use crate::progress::Progress;
+use crate::range::{self, Bounds};
+use crate::sources::{self, SourceArgs};
+
+/// Columns of a line unless `COLUMNS` or the terminal says otherwise.
+const COLUMNS: usize = 80;
+
+const EXAMPLES: &str = "\
+Examples:
+  hindsight show servers recordings
+  hindsight show streams recordings --at 18:41:22
+  hindsight show consumers audit-archive.zip --format csv > consumers.csv
+
+Exit codes:
+  0  the table was printed
+  2  invalid options, or a time without an epoch
+  3  no epoch can be read, or the input has no data for the table";
+
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct ShowArgs {
+    /// What to list.
+    #[arg(value_enum)]
+    table: Table,
+    #[command(flatten)]
+    sources: SourceArgs,
+    /// Show the last epoch at or before this time, instead of the last one.
+    #[arg(long, value_name = "TIME", conflicts_with_all = ["from", "to"])]
+    at: Option<Time>,
+    /// Mark rows only with findings that overlap the time from here on.
+    #[arg(long, value_name = "TIME")]
+    from: Option<Time>,
+    /// Show the last epoch up to this time, and mark rows with the findings up to it.
+    #[arg(long, value_name = "TIME")]
+    to: Option<Time>,
+    /// Show only this system.
+    #[arg(long, value_name = "NAME")]
+    system: Option<String>,
+    /// Format of the table.
+    #[arg(long, value_enum, default_value_t)]
+    format: Format,
+    /// Set a threshold for the findings that rank and mark rows.
+    #[arg(long, value_name = "CODE.KEY=VALUE")]
+    set: Vec<String>,
+    /// Read thresholds, severities and exceptions from this file.
+    #[arg(long, value_name = "FILE")]
+    config: Option<PathBuf>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Table {
+    Servers,
+    Streams,
+    Consumers,
+    Accounts,
+    Connections,
+    Services,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// For a terminal.
+    #[default]
+    Text,
+    /// For programs, in base units.
+    Json,
+    /// For spreadsheets, in base units.
+    Csv,
+}
+
+impl Table {
+    /// Its layout, and the replies that it is made of.
+    const fn about(self) -> (Kind, &'static str) {
+        match self {
+            Self::Servers => (Kind::Servers, "VARZ or STATSZ, or `nats server list`"),
+            Self::Streams => (Kind::Streams, "JSZ with streams=true, or `nats stream info`"),
+            Self::Consumers => {
+                (Kind::Consumers, "JSZ with consumers=true, or `nats consumer info`")
+            }
+            Self::Accounts => {
+                (Kind::Accounts, "ACCOUNTZ, account statistics or JSZ with accounts=true")
+            }
+            Self::Connections => (Kind::Connections, "CONNZ of all connections"),
+            Self::Services => {
+                (Kind::Services, "replies to $SRV requests, or CONNZ with subscriptions")
+            }
+        }
+    }
+
+    fn of(self, system: &SystemReport) -> Option<Shown<'_>> {
+        let tables = system.tables.as_ref()?;
+        let table = match self {
+            Self::Servers => ShownTable::Servers(tables.servers.as_ref()?),
+            Self::Streams => ShownTable::Streams(tables.streams.as_ref()?),
+            Self::Consumers => ShownTable::Consumers(tables.consumers.as_ref()?),
+            Self::Accounts => ShownTable::Accounts(tables.accounts.as_ref()?),
+            Self::Connections => ShownTable::Connections(tables.connections.as_ref()?),
+            Self::Services => ShownTable::Services(tables.services.as_ref()?),
+        };
+        let epoch = system.epochs.get(tables.epoch).filter(|epoch| !epoch.time_unknown);
+        let time = epoch.map(|epoch| epoch.time.as_str());
+        Some(Shown { system: &system.system, epoch: tables.epoch, time, table })
+    }
+}
+
+/// Prints the table of each system that has data for it.
+pub(crate) fn run(args: &ShowArgs, mut loader: Loader, color: Color) -> Result<ExitCode, CliError> {
+    let mut options = loader.options(args.config.as_deref(), &args.set)?;
+    let intake = sources::open(&args.sources)?;
+    if intake.epochs.is_empty() {
+        print_message("error", "found no recording that can be read; `hindsight inspect` says why");
+        return Ok(ExitCode::from(3));
+    }
+    select(args, &intake, &mut options)?;
+    let progress = Progress::count("judging");
+    let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
+    let report = engine::analyze_with_all_rows(&intake, &options, &show)?;
+    drop(progress);
+    let named = |system: &&SystemReport| args.system.as_ref().is_none_or(|it| *it == system.system);
+    let (with, without): (Vec<_>, Vec<_>) =
+        report.systems.iter().filter(named).partition(|system| args.table.of(system).is_some());
+    let (kind, needs) = args.table.about();
+    if with.is_empty() {
+        let text =
+            format!("the input has no data on {} at that time; it needs {needs}", kind.name());
+        let is_now = args.at.is_none() && args.to.is_none();
+        print_message("error", &if is_now { text.replace(" at that time", "") } else { text });
+        return Ok(ExitCode::from(3));
+    }
+    let shown: Vec<Shown<'_>> = with.iter().filter_map(|system| args.table.of(system)).collect();
+    match args.format {
+        Format::Text => {
+            print(color, |style| tables_as_text(&with, kind, style, !without.is_empty()))?
+        }
+        Format::Json => printed(json::write(&shown, &mut io::stdout().lock()))?,
+        Format::Csv => print_plain(&tables::csv(&with, kind))?,
+    }
+    if !without.is_empty() {
+        let labels: Vec<String> = without.iter().map(|system| system.system.clone()).collect();
+        print_message("note", &format!("no data on {} in {}", kind.name(), first_of(&labels, 10)));
+    }
+    if !report.problems.is_empty() {
+        print_message("note", "the input has problems, which `hindsight analyze --full` lists");
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Checks the name of the system, and sets the time that is shown.
+fn select(args: &ShowArgs, intake: &Intake, options: &mut Options) -> Result<(), CliError> {
+    let mut epochs = range::starts(intake);
+    if let Some(name) = &args.system {
+        let (_, systems) = engine::systems(intake, None)?;
+        let Some(system) = systems.iter().find(|system| system.label == *name) else {
+            let known: Vec<String> = systems.into_iter().map(|system| system.label).collect();
+            let known = first_of(&known, 10);
+            let text = format!("there is no system `{name}` in the recordings; there is {known}");
+            return Err(CliError::Usage(text));
+        };
+        epochs = system.epochs.iter().map(|(at, _)| epochs[*at]).collect();
+    }
+    let range = match &args.at {
+        Some(at) => Bounds::argument(format!("--at {at}"), None, Some(at)),
+        None => Bounds::options(args.from.as_ref(), args.to.as_ref()),
+    };
+    let range = range.select(&epochs)?;
+    if args.at.is_some() {
+        options.at = range.to;
+    } else {
+        (options.from, options.to) = (range.from, range.to);
+    }
+    Ok(())
+}
+
+fn tables_as_text(systems: &[&SystemReport], kind: Kind, style: bool, has_others: bool) -> String {
+    let table = |system: &&SystemReport| {
+        let tables = system.tables.as_ref()?;
+        let grid = tables::layout(tables, kind, Medium::Terminal)?;
+        let table = text::grid(&grid, &system.epochs.get(tables.epoch)?.time, style, columns());
+        Some(if has_others || systems.len() > 1 {
+            format!("System {}\n{table}", plain::Untrusted(&system.system))
+        } else {
+            table
+        })
+    };
+    systems.iter().filter_map(table).collect::<Vec<_>>().join("\n")
+}
+
+fn columns() -> usize {
+    let set = std::env::var("COLUMNS").ok().and_then(|text| text.parse().ok()).filter(|it| *it > 0);
+    let terminal = || io::stdout().is_terminal().then(terminal_size::terminal_size).flatten();
+    set.or_else(|| terminal().map(|(width, _)| usize::from(width.0))).unwrap_or(COLUMNS)
+}

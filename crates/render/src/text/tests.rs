@@ -19,6 +19,18 @@ fn change(epoch: usize, severity: Severity, stage: &str) -> Change {
     }
 }
 
+fn details() -> Value {
+    json!({
+            "stage": "stalled", "majority": "2.14.6", "lasting_s": 12_600, "lasting_at_least_s": 12_000, "silent": [],
+            "outliers": [{ "server": "a4", "version": "2.10.25" }],
+            "versions": [
+                { "version": "2.14.6", "servers": [
+                    { "server": "a1", "id": "NABC", "age_s": 41 * 86_400 },
+                    { "server": "a2", "id": "NDEF", "age_s": 3_600 }] },
+                { "version": "2.10.25", "servers": [{ "server": "a4", "id": "NGHI", "age_s": null }] }],
+    })
+}
+
 fn finding() -> Finding {
     Finding {
         code: "SERVER_002",
@@ -60,15 +72,7 @@ fn finding() -> Finding {
             change(2, Severity::Info, "rolling"),
             change(4, Severity::Warning, "stalled"),
         ],
-        details: json!({
-            "stage": "stalled", "majority": "2.14.6", "lasting_s": 12_600, "lasting_at_least_s": 12_000, "silent": [],
-            "outliers": [{ "server": "a4", "version": "2.10.25" }],
-            "versions": [
-                { "version": "2.14.6", "servers": [
-                    { "server": "a1", "id": "NABC", "age_s": 41 * 86_400 },
-                    { "server": "a2", "id": "NDEF", "age_s": 3_600 }] },
-                { "version": "2.10.25", "servers": [{ "server": "a4", "id": "NGHI", "age_s": null }] }],
-        }),
+        details: details(),
         evidence: vec![Evidence {
             name: "version".into(),
             value: "2.10.25".into(),
@@ -83,6 +87,20 @@ fn finding() -> Finding {
         fingerprint: "f".into(),
         id: "i".into(),
     }
+}
+
+fn coverage() -> Vec<CoverageRow> {
+    vec![CoverageRow {
+        endpoint: "VARZ".into(),
+        asked: 18,
+        ok: 17,
+        gaps: vec![CoverageGap {
+            status: "timeout".into(),
+            count: 1,
+            epochs: vec![[3, 3]],
+            targets: vec!["a3".into()],
+        }],
+    }]
 }
 
 fn system(epochs: usize) -> SystemReport {
@@ -104,7 +122,7 @@ fn system(epochs: usize) -> SystemReport {
         servers: vec![],
         services: vec![],
         pauses: vec![],
-        overview: nats_hindsight_analyzer::report::Overview::default(),
+        overview: Overview::default(),
         topology: None,
         tables: None,
         epochs: (0..epochs).map(row).collect(),
@@ -136,17 +154,7 @@ fn system(epochs: usize) -> SystemReport {
             unknown: 1,
             not_applicable: 0,
         }],
-        coverage: vec![CoverageRow {
-            endpoint: "VARZ".into(),
-            asked: 18,
-            ok: 17,
-            gaps: vec![CoverageGap {
-                status: "timeout".into(),
-                count: 1,
-                epochs: vec![[3, 3]],
-                targets: vec!["a3".into()],
-            }],
-        }],
+        coverage: coverage(),
     }
 }
 

@@ -2,11 +2,11 @@
 
 use maud::{Markup, html};
 
-use super::inline::{command, in_full, name, says};
+use super::inline::{command, in_full, name, prose};
 use super::{Page, evidence, measure};
 use crate::subject;
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{Finding, Piece, Sentence};
+use nats_hindsight_analyzer::report::{Finding, Piece};
 use nats_hindsight_analyzer::words::capital;
 
 /// The place of a finding among those of its row, which share their sentence and why they matter.
@@ -25,7 +25,7 @@ pub(super) fn finding(page: &Page<'_>, finding: &Finding, place: Place) -> Marku
             @else { b { (name(&capital(&subject::name(&finding.subject)))) } ": " (plain::shown(&finding.summary)) }
             @if !finding.summary.ends_with('.') { "." }
         }
-        @if let Some(why) = why { h4 { "Why it matters" } p { (says(&Sentence::from(why))) } }
+        @if let Some(why) = why { h4 { "Why it matters" } p { (prose(why)) } }
     };
     html! {
         div class="body" id=(format!("f-{}", finding.id)) {

@@ -33,7 +33,12 @@ pub(super) fn says(sentence: &Sentence) -> Markup {
     }
 }
 
-/// The same with a capital letter and a full stop.
+/// The same for text without names.
+pub(super) fn prose(text: &str) -> Markup {
+    says(&text.into())
+}
+
+/// A sentence with a capital letter and a full stop.
 pub(super) fn in_full(sentence: &Sentence) -> Markup {
     let is_ended = match sentence.pieces().last() {
         Some(Piece::Text(text)) => text.ends_with(['.', '?', '!']),

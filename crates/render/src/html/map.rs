@@ -191,7 +191,7 @@ fn classes(own: &str, flag: Option<&Flag>, is_down: bool) -> String {
 fn link(page: &Page<'_>, link: &Link) -> Markup {
     let flag = link.finding.as_ref();
     html! {
-        div class=(classes("link", flag, link.up == Some(0))) {
+        div class=(classes(if link.up.is_some() { "link" } else { "link unknown" }, flag, link.up == Some(0))) {
             p {
                 @match (link.kind, &link.server) {
                     (LinkKind::Leaf, server) => {
@@ -205,7 +205,7 @@ fn link(page: &Page<'_>, link: &Link) -> Markup {
             p {
                 @if let Some(flag) = flag { (page.flag(flag)) " " }
                 @match link.up {
-                    None => "not reported",
+                    None => "state not recorded",
                     Some(0) => "down",
                     Some(up) if up < link.expected => { (up) " of " (link.expected) " connections up" }
                     Some(_) => @if flag.is_some_and(|flag| !flag.open) { "up, finding resolved" },

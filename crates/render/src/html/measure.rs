@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 
-use super::inline::{colour, says};
+use super::inline::{colour, prose, says};
 use super::{Page, curve};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Amount, Measure, Unit};
@@ -74,7 +74,7 @@ fn contributors(measure: &Measure) -> Markup {
     // Contributors to a maximum, such as the clients with the most pending bytes, are no shares of it.
     let are_shares = all.iter().map(|one| one.value.0).sum::<f64>() <= measure.last.0;
     html! {
-        @if !all.is_empty() { h4 { (says(&measure.contributors_title.as_str().into())) } }
+        @if !all.is_empty() { h4 { (prose(&measure.contributors_title)) } }
         @for one in all {
             p class="part" {
                 span { (says(&one.says)) } " " (gauge(one.value.0 / full, "100%", "ink")) " "

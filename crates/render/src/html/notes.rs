@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use maud::{Markup, html};
 
 use super::Page;
-use super::inline::{in_full, name, says};
+use super::inline::{in_full, name, prose, says};
 use crate::page::setting_in_words;
 use crate::{files, subject};
 use nats_hindsight_analyzer::plain;
@@ -54,7 +54,7 @@ pub(super) fn checks(page: &Page<'_>) -> Markup {
         (Outcome::Passed, "passed"),
         (Outcome::Reported, "had findings"),
         (Outcome::LackedData, "lacked some data"),
-        (Outcome::DidNotApply, "had nothing to check"),
+        (Outcome::DidNotApply, "did not apply"),
     ];
     let groups = groups.map(|(outcome, words)| {
         let checks = system.checks.iter().filter(|check| Outcome::of(check) == outcome);
@@ -96,17 +96,17 @@ fn missing(system: &SystemReport) -> Markup {
                 tr { th { "Cause" } th { "When" } th { "Unknown" } th { "What to do" } }
                 @for blind in gaps.iter().take(LISTED) {
                     tr {
-                        td { (plain::shown(&blind.text)) @if let Some(by) = &blind.by { ": " (name(&subject::name(by))) } }
+                        td { (prose(&blind.text)) @if let Some(by) = &blind.by { ": " (name(&subject::name(by))) } }
                         td { (epochs(&blind.epochs)) }
                         td { (count(blind.judgements, "verdict", "verdicts")) " of " (codes(&blind.checks)) }
-                        td { (plain::shown(&blind.cure)) }
+                        td { (prose(&blind.cure)) }
                     }
                 }
             }
             (omitted(gaps.len(), LISTED))
         }
         @for blind in others.iter().take(LISTED) {
-            p class="soft" { (plain::shown(&capital(&blind.text))) " (" (epochs(&blind.epochs)) ")" }
+            p class="soft" { (prose(&capital(&blind.text))) " (" (epochs(&blind.epochs)) ")" }
         }
         (omitted(others.len(), LISTED))
     }
@@ -218,11 +218,22 @@ pub(super) fn made_from(report: &Report) -> Markup {
             dt { "Rules" } dd { code { (report.rules) } }
             @if !report.parameters.is_empty() {
                 dt { "Thresholds" }
-                dd { code { @for (key, value) in &report.parameters { (key) "=" (setting_in_words(value)) " " } } }
+                dd { code { (plain::shown(&thresholds(report))) } }
             }
         }
     };
     folded("Made from", &summary, &body)
+}
+
+/// `CLUSTER_001 factor=2 floor=512MiB; CLUSTER_003 assets=1000`.
+fn thresholds(report: &Report) -> String {
+    let mut by_check: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for (key, value) in &report.parameters {
+        let (code, key) = key.split_once('.').unwrap_or(("", key));
+        by_check.entry(code).or_default().push(format!("{key}={}", setting_in_words(value)));
+    }
+    let all = by_check.iter().map(|(code, settings)| format!("{code} {}", settings.join(" ")));
+    all.collect::<Vec<_>>().join("; ")
 }
 
 /// The endpoints that answered every request, and how many requests that were.

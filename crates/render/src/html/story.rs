@@ -3,7 +3,7 @@
 use maud::{Markup, html};
 
 use super::Page;
-use super::inline::{colour, command, in_full, says};
+use super::inline::{colour, command, in_full, prose, says};
 use crate::text;
 use nats_hindsight_analyzer::report::{
     Good, Headline, Invocation, Sentence, Severity, Step, Story,
@@ -87,7 +87,7 @@ fn good(one: &Good) -> Markup {
     html! {
         dt class="good" {
             svg width="16" height="16" aria-hidden="true" { use href="#good" class="ink" stroke=(colour("ink")) {} }
-            (says(&one.topic.as_str().into()))
+            (prose(&one.topic))
         }
         dd { (in_full(&one.says)) }
     }

@@ -7,7 +7,7 @@ use super::measure::gauge;
 use super::{Page, curve};
 use crate::tables::{Cell, Column, Grid, Kind, Line, Medium, layout, replica_state};
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{Flag, Replica};
+use nats_hindsight_analyzer::report::{Flag, Replica, Series};
 use nats_hindsight_analyzer::words::capital;
 
 /// Most folded rows of a table.
@@ -18,11 +18,16 @@ const UNBROKEN: usize = 24;
 /// The tables that have rows, in the order of the page.
 pub(super) fn grids<'a>(page: &Page<'a>) -> Vec<Grid<'a>> {
     let Some(tables) = &page.system.tables else { return Vec::new() };
-    let of = |kind| layout(tables, kind, Medium::Page).filter(|grid| !grid.lines.is_empty());
+    let of = |kind| layout(tables, kind, Medium::Page).filter(says_something);
     // Consumers stand under their streams, unless the input has only them.
     let or_consumers =
         |kind| of(kind).or_else(|| of(Kind::Consumers).filter(|_| kind == Kind::Streams));
     Kind::ON_PAGE.into_iter().filter_map(or_consumers).collect()
+}
+
+/// A table of bare names says nothing.
+fn says_something(grid: &Grid<'_>) -> bool {
+    grid.lines.iter().any(|line| grid.columns.len() > 1 || line.finding.is_some())
 }
 
 pub(super) fn section(page: &Page<'_>, grid: &Grid<'_>) -> Markup {
@@ -58,43 +63,67 @@ pub(super) fn section(page: &Page<'_>, grid: &Grid<'_>) -> Markup {
     }
 }
 
+/// What the cells of a column have in common.
+#[derive(Clone, Copy)]
+struct Style {
+    right: bool,
+    has_sparklines: bool,
+}
+
 fn table(page: &Page<'_>, columns: &[Column], rows: &[&[Line<'_>]]) -> Markup {
     // Folded rows are many, so they keep only their first consumer and those with a finding.
     let is_drawn =
         |(at, line): &(usize, &Line<'_>)| !line.folded || *at < 2 || line.finding.is_some();
+    let style = |(at, column): (usize, &Column)| Style {
+        // The first column names the row, also if it is a number.
+        right: column.right && at > 0,
+        has_sparklines: rows
+            .iter()
+            .any(|row| row.iter().any(|line| series(page, line, &line.cells[at]).is_some())),
+    };
+    let styles: Vec<Style> = columns.iter().enumerate().map(style).collect();
     html! {
         div class="scroll" {
             table {
-                thead { tr { td {} @for column in columns { th.r[column.right] { (column.heading) } } } }
+                thead { tr { td {} @for (column, style) in columns.iter().zip(&styles) { th class=[style.right.then_some("r")] { (column.heading) } } } }
                 @for row in rows {
                     @if let Some(heading) = row[0].heading {
                         tbody class="group" { tr { td {} th colspan=(columns.len()) { (heading) } } }
                     }
-                    tbody { @for (_, one) in row.iter().enumerate().filter(is_drawn) { (line(page, columns, one)) } }
+                    tbody { @for (_, one) in row.iter().enumerate().filter(is_drawn) { (line(page, &styles, one)) } }
                 }
             }
         }
     }
 }
 
-fn line(page: &Page<'_>, columns: &[Column], line: &Line<'_>) -> Markup {
+fn line(page: &Page<'_>, styles: &[Style], line: &Line<'_>) -> Markup {
     html! {
         tr class=[line.nested.then_some("nested")] {
             td { @if let Some(flag) = line.finding { (page.flag(flag)) } }
-            @for (at, (column, one)) in columns.iter().zip(&line.cells).enumerate() {
-                td class=[class(*column, one)] {
+            @for (at, (style, one)) in styles.iter().zip(&line.cells).enumerate() {
+                @let series = series(page, line, one);
+                td class=[class(*style, one, series.is_some())] {
                     @if line.nested && at == 0 { small { "└ " } }
-                    (cell(page, one, !line.folded))
+                    (cell(page, one, series))
                 }
             }
         }
     }
 }
 
-/// `r` is aligned to the right, `q` is quiet, `w` wraps, and `f` is what a finding is about.
-fn class(column: Column, cell: &Cell<'_>) -> Option<String> {
+/// The series of a cell, if it gets a sparkline. A line along zero tells nothing that the number does not.
+fn series<'a>(page: &Page<'_>, line: &Line<'_>, cell: &Cell<'a>) -> Option<&'a Series> {
+    let series = cell.series.filter(|_| !line.folded && !page.axis.is_moment());
+    series.filter(|series| curve::values(series).any(|value| value != 0.0))
+}
+
+/// `r` is aligned to the right, `s` leaves the space of a sparkline, `q` is quiet, `w` wraps, and `f` is what a
+/// finding is about.
+fn class(style: Style, cell: &Cell<'_>, has_sparkline: bool) -> Option<String> {
     let all = [
-        ("r", column.right),
+        ("r", style.right),
+        ("s", style.right && style.has_sparklines && !has_sparkline),
         ("q", cell.quiet),
         ("w", plain::width(&cell.text) > UNBROKEN),
         ("f", cell.finding.is_some_and(|flag| flag.open) && cell.replicas.is_empty()),
@@ -103,11 +132,8 @@ fn class(column: Column, cell: &Cell<'_>) -> Option<String> {
     (!all.is_empty()).then(|| all.join(" "))
 }
 
-fn cell(page: &Page<'_>, cell: &Cell<'_>, with_series: bool) -> Markup {
+fn cell(page: &Page<'_>, cell: &Cell<'_>, series: Option<&Series>) -> Markup {
     let word = cell.finding.map_or("ink", |flag| flag.severity.as_str());
-    let series = cell.series.filter(|_| with_series && !page.axis.is_moment());
-    // A line along zero tells nothing that the number does not.
-    let series = series.filter(|series| curve::values(series).any(|value| value != 0.0));
     html! {
         @if let Some(percent) = cell.percent { (gauge(percent as f64 / 100.0, "64", word)) }
         (name(&cell.text))

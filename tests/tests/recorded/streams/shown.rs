@@ -110,7 +110,7 @@ fn an_ambiguous_stream_is_reported_as_a_problem() {
     let text = text::survey(&survey, false);
     assert!(
         text.contains(
-            "2 streams, 4 replicas reported, 0 not reported, 1 report not assigned to a stream."
+            "2 streams, 4 replicas reported, 0 not reported, 1 report not assigned to a\n  stream."
         ),
         "{text}"
     );

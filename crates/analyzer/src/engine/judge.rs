@@ -11,7 +11,7 @@ use nats_hindsight_model::rows::Layout;
 use nats_hindsight_model::systems::System;
 use rayon::ThreadPool;
 
-use super::figures::Sampler;
+use super::figures::{Sampler, shared_columns};
 use super::observe::observe;
 use super::options::{Checks, Extent, Options};
 use super::overview::Unread;
@@ -126,12 +126,12 @@ impl Job<'_> {
     }
 }
 
-/// A cache that keeps what these checks read.
+/// A cache that keeps what these checks read, and what the figures read of the same rows.
 pub(super) fn cache(checks: &[&'static Check]) -> DecodeCache {
     let reads_settings = checks.iter().any(|check| check.reads_settings());
     let columns = checks.iter().flat_map(|check| check.columns()).copied();
     let cache = DecodeCache::default().with_settings(reads_settings).without_copies();
-    cache.with_layout(Layout::new(columns))
+    cache.with_layout(Layout::new(columns.chain(shared_columns(checks))))
 }
 
 /// The place of each epoch of a system in time and in its track.

@@ -31,7 +31,7 @@ use nats_hindsight_model::clusters::Clusters;
 use smol_str::SmolStr;
 
 pub(super) use read::Sample;
-pub(super) use sampler::Sampler;
+pub(super) use sampler::{Sampler, shared_columns};
 
 use super::options::Extent;
 use super::roll::Presence;

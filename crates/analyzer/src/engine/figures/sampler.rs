@@ -19,20 +19,17 @@ pub(crate) struct Sampler {
     /// The last epoch that the report covers.
     shown: Option<usize>,
     /// If the selected checks read less than a sample needs, epochs are decoded a second time with this cache.
-    /// Reading more for the checks could change their verdicts, or the problems in the report.
+    /// Reading further endpoints or rows for the checks could change their verdicts, or the problems in the report.
     own: Option<DecodeCache>,
 }
 
 impl Sampler {
     pub(crate) fn new(checks: &[&'static Check], extent: Extent, shown: Option<usize>) -> Self {
-        let endpoints = checks.iter().fold(Endpoints::default(), |all, it| all.or(it.endpoints()));
-        let is_covered =
-            read::ENDPOINTS.without(endpoints).count() == 0 && unread(checks).is_empty();
         let own = || {
             let cache = DecodeCache::default().without_copies();
             cache.with_layout(Layout::new(read::columns()))
         };
-        Self { extent, shown, own: (!is_covered).then(own) }
+        Self { extent, shown, own: (!covers(checks)).then(own) }
     }
 
     /// The sample of an epoch, if one is wanted. `view` shows all that was decoded for the checks.
@@ -53,22 +50,30 @@ impl Sampler {
     }
 }
 
-/// The columns of a sample that none of the checks reads.
-fn unread(checks: &[&'static Check]) -> Vec<(&'static str, &'static str)> {
-    let name = |column: &Declared| (column.table.name(), column.name);
-    let read: BTreeSet<_> = checks.iter().flat_map(|it| it.columns()).map(|it| name(it)).collect();
-    read::columns().map(name).filter(|column| !read.contains(column)).collect()
+/// Whether the checks read every endpoint and every kind of row that a sample needs.
+fn covers(checks: &[&'static Check]) -> bool {
+    let endpoints = checks.iter().fold(Endpoints::default(), |all, it| all.or(it.endpoints()));
+    let columns = checks.iter().flat_map(|check| check.columns());
+    let tables: BTreeSet<&str> = columns.map(|column| column.table.name()).collect();
+    read::ENDPOINTS.without(endpoints).count() == 0
+        && read::columns().all(|column| tables.contains(column.table.name()))
+}
+
+/// The columns to decode for samples along with those of the checks. They are the same for every extent, so that all
+/// outputs rest on the same rows.
+pub(crate) fn shared_columns(checks: &[&'static Check]) -> Vec<&'static Declared> {
+    if covers(checks) { read::columns().collect() } else { Vec::new() }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Extent, Sampler, unread};
+    use super::covers;
     use crate::engine::Options;
 
     #[test]
-    fn the_built_in_checks_read_all_that_a_sample_needs() {
+    fn with_the_built_in_checks_an_epoch_is_decoded_once() {
         let checks = Options::default().selected();
-        assert_eq!(unread(&checks), [], "each epoch would be decoded twice");
-        assert!(Sampler::new(&checks, Extent::Figures, None).own.is_none());
+        assert!(covers(&checks));
+        assert!(!covers(&checks[..1]));
     }
 }

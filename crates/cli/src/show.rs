@@ -150,7 +150,7 @@ pub(crate) fn run(args: &ShowArgs, mut loader: Loader, color: Color) -> Result<E
     let shown: Vec<Shown<'_>> = with.iter().filter_map(|system| args.table.of(system)).collect();
     match args.format {
         Format::Text => {
-            print(color, |style| tables_as_text(&with, kind, style, !without.is_empty()))?
+            print(color, |style| tables_as_text(&with, kind, style, !without.is_empty()))?;
         }
         Format::Json => printed(json::write(&shown, &mut io::stdout().lock()))?,
         Format::Csv => print_plain(&tables::csv(&with, kind))?,

@@ -20,6 +20,7 @@ mod deleted;
 mod determinism;
 mod evidence;
 mod exported;
+mod figures;
 mod followed;
 mod formats;
 mod gathered;

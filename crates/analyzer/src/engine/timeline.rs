@@ -147,9 +147,7 @@ impl<'a> Timeline<'a> {
         let servers = census.map(|census| &**census).zip(clusters.as_deref());
         let roll = RollCall::of(replies, servers, context.time);
         let extent = self.fold.extent;
-        if let Some(sample) = sample {
-            self.fold.figures.add(sample, clusters.as_deref(), &context, extent);
-        }
+        self.fold.figures.add(sample, clusters.as_deref(), &context, extent);
         // Checks do not depend on each other, so they judge in parallel.
         let mut judgements: Vec<Option<Judgement>> = outputs
             .into_par_iter()

@@ -71,7 +71,9 @@ impl<'a> Flags<'a> {
                 all.entry(&finding.subject).or_default().push((finding, flag));
             }
         }
-        all.values_mut().for_each(|own| own.sort_by_key(|(_, flag)| rank(Some(flag))));
+        for own in all.values_mut() {
+            own.sort_by_key(|(_, flag)| rank(Some(flag)));
+        }
         Self(all)
     }
 

@@ -52,11 +52,12 @@ pub(super) struct Figures {
 impl Figures {
     pub(super) fn add(
         &mut self,
-        mut sample: Sample,
+        sample: Option<Sample>,
         clusters: Option<&Clusters>,
         context: &EpochContext,
         extent: Extent,
     ) {
+        let Some(mut sample) = sample else { return };
         // Only the tracker can tell clusters of one name apart.
         let seats = clusters
             .iter()

@@ -100,7 +100,9 @@ impl Maker<'_> {
                 Some(_) => consumers.clear(),
             }
             consumers.truncate(NESTED);
-            consumers.iter_mut().for_each(|consumer| self.finish(consumer));
+            for consumer in consumers {
+                self.finish(consumer);
+            }
         }
         table
     }

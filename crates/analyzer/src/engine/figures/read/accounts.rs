@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use nats_hindsight_model::View;
-use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::account::{counters, detail};
 use nats_hindsight_model::rows::tables::stream::account as usage;
 use nats_hindsight_model::rows::tables::{
     Account, AccountCounters, AccountDetail, AccountStatistics, JetStream,
 };
+use nats_hindsight_model::rows::{Declared, Row};
 use smol_str::SmolStr;
 
 use super::{Streams, sum};
@@ -81,8 +81,10 @@ fn add_statistics(view: &View<'_>, all: &mut Accounts) {
         return;
     }
     // Servers leave out accounts without connections.
-    all.values_mut().for_each(|account| account.connections = Some(0));
-    for row in by_server.values().flat_map(|row| row.below::<AccountCounters>()) {
+    for account in all.values_mut() {
+        account.connections = Some(0);
+    }
+    for row in by_server.values().flat_map(Row::below::<AccountCounters>) {
         let Some(id) = row.text(counters::ID) else { continue };
         let account = all.entry(id.clone()).or_default();
         account.connections = sum([account.connections, row.get(counters::CLIENTS).ok()]);

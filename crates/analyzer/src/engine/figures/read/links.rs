@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::View;
-use nats_hindsight_model::census::Census;
+use nats_hindsight_model::census::{Census, Server};
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::link::{gateways, leaf, outbound};
 use nats_hindsight_model::rows::tables::{self, Gateways, LeafList, OutboundGateway, server};
@@ -43,7 +43,7 @@ pub(crate) struct Leaf {
 pub(super) fn read(view: &View<'_>, census: &Census) -> Links {
     let mut links = Links::default();
     for (id, _, row) in view.rows::<tables::Server>() {
-        let Some(own) = census.servers.get(id).map(|it| it.cluster_name()) else { continue };
+        let Some(own) = census.servers.get(id).map(Server::cluster_name) else { continue };
         for remote in row.get(server::GATEWAYS).iter().flat_map(|all| all.iter()) {
             if remote != own {
                 links.gateways.entry([own.clone(), remote.clone()]).or_default();
@@ -52,7 +52,7 @@ pub(super) fn read(view: &View<'_>, census: &Census) -> Links {
     }
     let lists: BTreeMap<&str, _> = view.rows::<Gateways>().map(|(id, _, row)| (id, row)).collect();
     for (id, list) in lists.into_iter().filter(|(_, list)| list.get(gateways::LISTED).is_ok()) {
-        let Some(own) = census.servers.get(id).map(|it| it.cluster_name()) else { continue };
+        let Some(own) = census.servers.get(id).map(Server::cluster_name) else { continue };
         *links.listing.entry(own.clone()).or_default() += 1;
         for row in list.below::<OutboundGateway>() {
             let Ok(remote) = row.get(outbound::NAME) else { continue };

@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
+use nats_hindsight_model::View;
+use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::tables::{self, JetStream, consumer, jetstream, stream};
 use nats_hindsight_model::rows::tables::{ConsumerPeer, Peer, StreamPeer};
 use nats_hindsight_model::rows::{Column, Declared, Row, Table};
 use nats_hindsight_model::streams::{self as joined, StreamKey};
-use nats_hindsight_model::{View, order::Order as _};
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 

@@ -31,7 +31,7 @@ use nats_hindsight_model::clusters::Clusters;
 use smol_str::SmolStr;
 
 pub(super) use read::Sample;
-pub(super) use sampler::Sampler;
+pub(super) use sampler::{Sampler, shared_columns};
 
 use super::options::Extent;
 use super::roll::Presence;
@@ -52,11 +52,12 @@ pub(super) struct Figures {
 impl Figures {
     pub(super) fn add(
         &mut self,
-        mut sample: Sample,
+        sample: Option<Sample>,
         clusters: Option<&Clusters>,
         context: &EpochContext,
         extent: Extent,
     ) {
+        let Some(mut sample) = sample else { return };
         // Only the tracker can tell clusters of one name apart.
         let seats = clusters
             .iter()

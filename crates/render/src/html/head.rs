@@ -54,7 +54,7 @@ pub(super) fn section(page: &Page<'_>) -> Markup {
             p class="parts" {
                 @for (at, part) in system.overview.parts.iter().enumerate() {
                     @if at > 0 { " " i aria-hidden="true" { "|" } " " }
-                    (counted(part))
+                    span { (counted(part)) }
                 }
             }
         }

@@ -195,7 +195,7 @@ fn link(page: &Page<'_>, link: &Link) -> Markup {
             p {
                 @match (link.kind, &link.server) {
                     (LinkKind::Leaf, server) => {
-                        "leaf" span { " " (name(&link.from)) }
+                        "leaf" span { " node " (name(&link.from)) }
                         @if let Some(server) = server { " to " (name(server)) }
                     }
                     _ => { "gateway" span { " between " (name(&link.from)) " and " (name(&link.to)) } }

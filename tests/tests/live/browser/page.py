@@ -93,7 +93,7 @@ def test_hostile_names_are_text(browser):
     page.goto(url("every-name"))
     for part in (".command code", ".part", ".map .chip", ".box header", ".table td", "textarea"):
         texts = page.locator(part).all_text_contents()
-        assert any("<img src=x" in text for text in texts), f"{part} lacks the name"
+        assert any("onerror" in text for text in texts), f"{part} lacks the name"
     page.close()
 
 

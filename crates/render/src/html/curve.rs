@@ -117,7 +117,7 @@ pub(super) fn of_finding(measure: &Measure, word: &str, axis: &Axis) -> Markup {
                     path d=(plot.area(series)) class=(word) fill=(colour(word)) opacity=".1" {}
                 }
                 path d=(plot.line(series)) class=(format!("trace {word}")) fill="none" stroke=(colour(word))
-                    stroke-width="2" stroke-linecap="round" stroke-linejoin="round" vector-effect="non-scaling-stroke" {}
+                    stroke-width=(if axis.has_dots() { "2" } else { "1.25" }) stroke-linecap="round" stroke-linejoin="round" vector-effect="non-scaling-stroke" {}
             }
             @if let Some(limit) = limit {
                 @let y = plot.y(limit.value.0);

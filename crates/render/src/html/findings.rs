@@ -94,7 +94,7 @@ fn heading(page: &Page<'_>, findings: usize) -> Markup {
                 span { "What was recorded" }
                 (bars::epochs(system, axis))
                 span class="soft" {
-                    (words::number(system.epochs.len() as u64)) " epochs, "
+                    @if axis.has_dots() { (system.epochs.len()) " epochs, " }
                     @if incomplete > 0 { (incomplete) " incomplete" }
                     @else if system.headline.caveat.is_empty() { "all complete" }
                     @else { "part of the system" }

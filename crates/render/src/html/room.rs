@@ -18,9 +18,11 @@ pub(super) struct Room {
 impl Room {
     /// Renders a page, and renders it again with lists half as long until it fits. Every list counts what it omits.
     pub(super) fn fit(render: impl Fn(&Self) -> String) -> String {
-        let mut halvings = 0;
+        let mut halvings: u32 = 0;
         loop {
-            let page = render(&Self { halvings, curves: Cell::new(CURVES >> halvings) });
+            // Curves belong to the first findings, so the ends of the lists go before them.
+            let curves = Cell::new(CURVES >> halvings.saturating_sub(1));
+            let page = render(&Self { halvings, curves });
             if page.len() <= BYTES || halvings == HALVINGS {
                 return page;
             }

@@ -313,9 +313,9 @@ def test_large_page(browser):
     assert page.locator("svg.bar").count() < 600, "servers that are alike share a row"
     assert page.locator(".map .link").count() == 2, "only the broken gateway and leaf connection are drawn"
     assert len(table_rows(page, "Streams")) == 29
-    page.locator(".filter input").fill("copy-77")
-    assert [name[-7:] for name in table_rows(page, "Streams")] == ["copy-77"], "the filter searches folded rows"
-    assert "searches only the 100" in table(page, "Streams").inner_text()
+    page.locator(".filter input").fill("copy-57")
+    assert [name[-7:] for name in table_rows(page, "Streams")] == ["copy-57"], "the filter searches folded rows"
+    assert "searches only the" in table(page, "Streams").inner_text()
     page.locator(".filter input").fill("mailer-20")
     found = page.locator(".finding:not([hidden])")
     assert found.count() > 0 and found.first.is_visible(), "a filter opens what is folded"

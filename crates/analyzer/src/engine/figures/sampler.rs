@@ -1,0 +1,79 @@
+//! Decides which epochs are sampled, and keeps what figures read apart from what checks see.
+
+use std::collections::BTreeSet;
+
+use nats_hindsight_model::decode::{DecodeCache, load};
+use nats_hindsight_model::intake::EpochIndex;
+use nats_hindsight_model::rows::{Declared, Layout};
+use nats_hindsight_model::{JoinCache, View};
+use nats_hindsight_snapshot::Endpoints;
+
+use super::read::{self, Detail, Sample};
+use crate::check::Check;
+use crate::engine::judge::GENERATION;
+use crate::engine::options::Extent;
+
+/// Takes samples from the epochs of one system.
+pub(crate) struct Sampler {
+    extent: Extent,
+    /// The last epoch that the report covers.
+    shown: Option<usize>,
+    /// If the selected checks read less than a sample needs, epochs are decoded a second time with this cache.
+    /// Reading further endpoints or rows for the checks could change their verdicts, or the problems in the report.
+    own: Option<DecodeCache>,
+}
+
+impl Sampler {
+    pub(crate) fn new(checks: &[&'static Check], extent: Extent, shown: Option<usize>) -> Self {
+        let own = || {
+            let cache = DecodeCache::default().without_copies();
+            cache.with_layout(Layout::new(read::columns()))
+        };
+        Self { extent, shown, own: (!covers(checks)).then(own) }
+    }
+
+    /// The sample of an epoch, if one is wanted. `view` shows all that was decoded for the checks.
+    pub(crate) fn sample(&self, at: usize, index: &EpochIndex, view: &View<'_>) -> Option<Sample> {
+        let shown = self.shown?;
+        let detail = match self.extent {
+            Extent::Findings => (at == shown).then_some(Detail::Numbers)?,
+            _ if at == shown => Detail::Rows,
+            _ => (at < shown).then_some(Detail::Numbers)?,
+        };
+        let Some(cache) = &self.own else { return Some(Sample::of(view, detail)) };
+        if at.is_multiple_of(GENERATION) {
+            cache.next_generation();
+        }
+        let (epoch, _) = load(index, &|endpoint| read::ENDPOINTS.contains(endpoint), cache);
+        let joins = JoinCache::with_threads(1);
+        Some(Sample::of(&View::new(&epoch, read::ENDPOINTS, &joins), detail))
+    }
+}
+
+/// Whether the checks read every endpoint and every kind of row that a sample needs.
+fn covers(checks: &[&'static Check]) -> bool {
+    let endpoints = checks.iter().fold(Endpoints::default(), |all, it| all.or(it.endpoints()));
+    let columns = checks.iter().flat_map(|check| check.columns());
+    let tables: BTreeSet<&str> = columns.map(|column| column.table.name()).collect();
+    read::ENDPOINTS.without(endpoints).count() == 0
+        && read::columns().all(|column| tables.contains(column.table.name()))
+}
+
+/// The columns to decode for samples along with those of the checks. They are the same for every extent, so that all
+/// outputs rest on the same rows.
+pub(crate) fn shared_columns(checks: &[&'static Check]) -> Vec<&'static Declared> {
+    if covers(checks) { read::columns().collect() } else { Vec::new() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::covers;
+    use crate::engine::Options;
+
+    #[test]
+    fn with_the_built_in_checks_an_epoch_is_decoded_once() {
+        let checks = Options::default().selected();
+        assert!(covers(&checks));
+        assert!(!covers(&checks[..1]));
+    }
+}

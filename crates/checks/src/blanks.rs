@@ -1,9 +1,13 @@
-//! Names with blanks in them. Newer servers refuse to start with some of these, and every name with a
-//! blank is hard to type.
+//! Names that contain whitespace. Newer servers refuse to start with some of them.
 
-/// Whether a name contains any white space, tabs included.
+/// Whether a name contains any whitespace, including tabs.
 pub(crate) fn has_blank(name: &str) -> bool {
     name.contains(char::is_whitespace)
+}
+
+/// What a name with whitespace contains: `a space`, or `whitespace` if it is another character.
+pub(crate) fn blank_in(name: &str) -> &'static str {
+    if name.contains(' ') { "a space" } else { "whitespace" }
 }
 
 #[cfg(test)]

@@ -25,6 +25,7 @@ use nats_hindsight_model::clusters::Cluster;
 use nats_hindsight_model::order::Order as _;
 use smol_str::SmolStr;
 
+use crate::report::Sentence;
 use crate::verdict::{EpochContext, Phrase, millis_between};
 
 /// What is remembered of a group since its members last agreed.
@@ -96,6 +97,26 @@ pub(crate) fn beside<T: AsRef<str>>(sides: &[T]) -> Phrase {
     match sides {
         [one, other] => Phrase::default().name(one.as_ref()).text(" beside ").name(other.as_ref()),
         all => Phrase::from(format!("{} versions at once", all.len())),
+    }
+}
+
+/// Which servers have which value, from sides that are sorted by size, the largest first. The sentence begins with the
+/// exceptions: `2.10.25 on a5, 2.14.6 on 4 servers`.
+pub(crate) fn who_has_what<V: AsRef<str>>(sides: &[(V, Vec<&str>)]) -> Sentence {
+    const SHOWN: usize = 3;
+    let mut all = Sentence::default();
+    for (rank, (value, servers)) in sides.iter().enumerate().take(SHOWN).rev() {
+        let comma = if all.is_empty() { "" } else { ", " };
+        all = all.text(comma).name(value.as_ref()).text(" on ");
+        all = if rank == 0 && servers.len() > SHOWN {
+            all.text(&format!("{} servers", servers.len()))
+        } else {
+            all.names(servers, SHOWN - 1)
+        };
+    }
+    match sides.len().saturating_sub(SHOWN) {
+        0 => all,
+        more => all.text(&format!(", and {more} more")),
     }
 }
 
@@ -277,6 +298,18 @@ mod tests {
 
     fn seats(names: [&str; 3], value: u8) -> BTreeMap<SmolStr, u8> {
         names.into_iter().map(|name| (name.into(), value)).collect()
+    }
+
+    #[test]
+    fn exceptions_are_named_first_and_a_large_majority_is_counted() {
+        let mut sides = vec![("new", vec!["a1", "a2", "a3", "a4"]), ("old", vec!["a5"])];
+        assert_eq!(who_has_what(&sides).to_string(), "old on a5, new on 4 servers");
+        sides[0].1.truncate(2);
+        sides.extend([("x", vec!["a6"]), ("y", vec!["a7"])]);
+        assert_eq!(
+            who_has_what(&sides).to_string(),
+            "x on a6, old on a5, new on a1 and a2, and 1 more"
+        );
     }
 
     #[test]

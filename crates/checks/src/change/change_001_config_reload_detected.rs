@@ -1,4 +1,4 @@
-//! `CHANGE_001`: servers loaded another configuration while they ran.
+//! `CHANGE_001`: servers reloaded their configuration.
 
 use std::collections::BTreeMap;
 
@@ -11,12 +11,12 @@ use smol_str::SmolStr;
 use crate::check::Check;
 use crate::kit::{Bad, ClusterCheck, Hidden, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "CHANGE_001",
     slug: "config-reload-detected",
-    title: "servers loaded another configuration while they ran",
+    title: "servers reloaded their configuration",
     severity: Severity::Info,
     category: "Change",
     scan: scan_clusters::<ConfigReloadDetected>(),
@@ -65,19 +65,24 @@ impl ClusterCheck for ConfigReloadDetected {
 
 fn bad(reloaded: &[(&Seen<'_, Server>, Loaded)]) -> Bad {
     let names: Vec<&SmolStr> = reloaded.iter().map(|(server, _)| server.name()).collect();
-    let step =
-        Phrase::from("compare the configuration of ").names(&names).text(" with its last version");
-    let claim = Claim::new(Verb::HAVE, "a changed configuration", step)
-        .detail(Phrase::from("on ").names(&names));
+    let step = Phrase::from("to see what changed, search the log of ")
+        .names(&names)
+        .text(" for \"Reloaded\"");
+    let what = Phrase::from("the configuration of ").names(&names);
+    let claim = Claim::new(Verb::event("reloaded"), what, step)
+        .at_that_time()
+        .run(Command::new("nats server request variables").flag("--name", names[0]))
+        .together("server configurations");
     let content = |loaded: &Loaded| if loaded.digest.is_some() { "changed" } else { "not known" };
     let rows = reloaded.iter().map(|(server, now)| {
         json!({ "server": server.name(), "time": now.at.to_string(), "content": content(now) })
     });
     let known = reloaded.iter().all(|(_, now)| now.digest.is_some());
-    let words = if known { "" } else { "; whether its content changed is not known of all" };
+    let words =
+        if known { "" } else { "; servers before 2.11 do not report whether the content changed" };
     let summary = match names[..] {
-        [one] => format!("{one} loaded its configuration again{words}"),
-        _ => format!("{} servers loaded their configuration again{words}", names.len()),
+        [one] => format!("{one} reloaded its configuration{words}"),
+        _ => format!("{} servers reloaded their configuration{words}", names.len()),
     };
     let columns = [server::CONFIG_LOADED.declared(), server::CONFIG_DIGEST.declared()];
     let facts = reloaded.iter().flat_map(|(server, _)| server.told_facts(&columns));

@@ -1,4 +1,4 @@
-//! `CHANGE_002`: the JetStream of a cluster has another domain.
+//! `CHANGE_002`: the JetStream domain of a cluster changed.
 
 use std::collections::BTreeMap;
 
@@ -8,13 +8,13 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{Bad, ClusterCheck, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
-use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::report::{Sentence, Severity};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "CHANGE_002",
     slug: "jetstream-domain-changed",
-    title: "the JetStream of a cluster has another domain",
+    title: "the JetStream domain of a cluster changed",
     severity: Severity::Warning,
     category: "Change",
     scan: scan_clusters::<JetstreamDomainChanged>(),
@@ -47,14 +47,25 @@ impl ClusterCheck for JetstreamDomainChanged {
         if before == now {
             return Ok(Outcome::Ok);
         }
-        let word =
-            |domain: &SmolStr| if domain.is_empty() { "none".into() } else { domain.clone() };
-        let step = Phrase::from("look for clients, mirrors and sources that name the domain ")
-            .name(&word(&before));
-        let claim = Claim::new(Verb::HAVE, "another JetStream domain", step)
-            .detail(Phrase::default().name(&word(&now)).text(" instead of ").name(&word(&before)));
+        let change = match (before.as_str(), now.as_str()) {
+            ("", now) => Sentence::from("from none to ").name(now),
+            (before, "") => Sentence::from("from ").name(before).text(" to none"),
+            (before, now) => Sentence::from("from ").name(before).text(" to ").name(now),
+        };
+        let step = if before.is_empty() {
+            Phrase::from("check that clients on leaf nodes use the JetStream domain ").name(&now)
+        } else {
+            Phrase::from("update the clients, mirrors and sources that still use the domain ")
+                .name(&before)
+        };
+        let claim = Claim::new(Verb::event("changed"), "its JetStream domain", step)
+            .run(Command::new("nats server report jetstream"))
+            .detail(Phrase::default().sentence(&change));
+        let summary = format!(
+            "the JetStream domain changed {change}; requests to a previous domain get no response"
+        );
         let facts = with_jetstream.iter().flat_map(|one| one.told_facts(Self::COLUMNS));
-        Bad::new(Severity::Warning, claim, "who names the old domain finds no stream any more")
+        Bad::new(Severity::Warning, claim, summary)
             .detail("before", before.as_str())
             .detail("now", now.as_str())
             .facts(facts)

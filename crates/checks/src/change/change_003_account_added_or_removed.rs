@@ -1,4 +1,4 @@
-//! `CHANGE_003`: an account was added to the configuration, or removed from it.
+//! `CHANGE_003`: an account was added or removed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,13 +15,13 @@ use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::subjects::{account, seat_of, silent_servers};
 use crate::verdict::{
-    Citation, Claim, Fact, FindingDraft, Judging, Phrase, Reason, Verb, millis_between,
+    Citation, Claim, Command, Fact, FindingDraft, Judging, Phrase, Reason, Verb, millis_between,
 };
 
 pub(super) static CHECK: Check = Check {
     code: "CHANGE_003",
     slug: "account-added-or-removed",
-    title: "an account was added to the configuration, or removed from it",
+    title: "an account was added or removed",
     severity: Severity::Info,
     category: "Change",
     subject: "account",
@@ -35,7 +35,7 @@ pub(super) static CHECK: Check = Check {
 static LASTING: Threshold = Threshold::seconds(
     "lasting",
     600,
-    "an account that only some servers of a cluster have for this long is a warning",
+    "time after which an account that is missing on some servers of a cluster is a warning",
 );
 
 struct AccountAddedOrRemoved;
@@ -108,7 +108,7 @@ impl Follow for AccountAddedOrRemoved {
         }
         for id in std::mem::take(&mut state.removed) {
             if !now.contains_key(&id) {
-                out.ended(account(&id), "no server has the account any more");
+                out.ended(account(&id), "the account was removed from all servers");
             }
         }
         let before = state.known.as_ref().into_iter().flat_map(BTreeMap::keys);
@@ -177,16 +177,29 @@ fn draft(
     without: &[&SmolStr],
     listed: Fact,
 ) -> FindingDraft {
-    let ask = || Phrase::from("ask who changed the accounts, and whether it was meant");
+    let changed = |what| {
+        let step = Phrase::from("check that the change to ").subject().text(" was intended");
+        Claim::new(Verb::WAS, what, step).run(Command::new("nats server request accounts"))
+    };
     let (claim, summary) = match kind {
-        "added" => (Claim::new(Verb::BE, "new", ask()), "the account is new"),
-        "removed" => (Claim::new(Verb::BE, "removed", ask()), "no server has the account any more"),
+        "added" => (changed("added"), "the account was added to the configuration"),
+        "removed" => (changed("removed"), "the account was removed from all servers"),
         _ => {
-            let step =
-                Phrase::from("give ").names(without).text(" the same accounts as the others");
-            let claim = Claim::new(Verb::BE, "missing on some servers", step);
-            let summary = "clients are let in at some servers of the cluster and refused at others";
-            (claim.detail(Phrase::default().names(without)), summary)
+            let step = Phrase::from("compare the accounts of ")
+                .names(without)
+                .text(" with those of the other servers");
+            let afterwards = Phrase::from("to find the cause, search the log of ")
+                .names(without)
+                .text(" for \"Reloaded\"");
+            let claim = Claim::new(Verb::BE, Phrase::from("missing on ").names(without), step)
+                .run(Command::new("nats server request accounts"))
+                .then("give all servers the same accounts and reload them; removing an account disconnects its clients")
+                .together("missing on some servers")
+                .afterwards(afterwards);
+            (
+                claim,
+                "only some servers of the cluster have the account, and the others reject its clients",
+            )
         }
     };
     FindingDraft {

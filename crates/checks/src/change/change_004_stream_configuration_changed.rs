@@ -1,4 +1,6 @@
-//! `CHANGE_004`: the configuration of a stream was changed.
+//! `CHANGE_004`: a stream was reconfigured or recreated.
+
+mod wording;
 
 use nats_hindsight_model::rows::tables::{Stream, stream};
 use nats_hindsight_model::rows::{Cell, Declared, Role, Row};
@@ -7,12 +9,12 @@ use serde_json::{Map, Value, json};
 use crate::check::Check;
 use crate::kit::{Bad, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Judging, Reason};
 
 pub(super) static CHECK: Check = Check {
     code: "CHANGE_004",
     slug: "stream-configuration-changed",
-    title: "the configuration of a stream was changed",
+    title: "a stream was reconfigured or recreated",
     severity: Severity::Info,
     category: "Change",
     scan: scan::<StreamConfigurationChanged>(),
@@ -87,25 +89,17 @@ impl RowCheck for StreamConfigurationChanged {
         if changed.is_empty() && !recreated {
             return identities.map(|_| Outcome::Ok).ok_or(Reason::FieldUnseen.into());
         }
-        let names: Vec<String> =
-            changed.iter().map(|(column, _, _)| column.name.to_lowercase()).collect();
         let loses = recreated || changed.iter().any(takes_away);
         let severity = if loses { Severity::Warning } else { Severity::Info };
-        let (verb, what, detail) = if recreated {
-            (Verb::BE, "a new stream of the same name", "the messages before are gone".to_owned())
-        } else {
-            (Verb::HAVE, "a changed configuration", names.join(", "))
-        };
-        let step = Phrase::from("ask who changed ").subject().text(", and whether it was meant");
+        let (claim, summary) =
+            if recreated { wording::recreated() } else { wording::changed(&changed) };
         let values = |(column, old, new): &Change<'_>| {
             (column.name.to_lowercase(), json!([old.to_json(), new.to_json()]))
         };
         let created = Identity::COLUMNS.into_iter().filter(|_| recreated);
         let columns = changed.iter().map(|(column, _, _)| *column).chain(created);
         let details: Map<String, Value> = changed.iter().map(values).collect();
-        let summary =
-            if recreated { "deleted and created again".to_owned() } else { names.join(", ") };
-        Bad::new(severity, Claim::new(verb, what, step).detail(detail), summary)
+        Bad::new(severity, claim, summary)
             .kind(if recreated { "recreated" } else { "changed" })
             .columns(columns.collect())
             .detail("changed", details)

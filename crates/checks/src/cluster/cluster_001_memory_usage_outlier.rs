@@ -1,4 +1,4 @@
-//! `CLUSTER_001`: a server uses much more memory than its neighbours.
+//! `CLUSTER_001`: a server uses much more memory than its peers.
 
 use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
@@ -9,12 +9,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, neighbours, scan};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "CLUSTER_001",
     slug: "memory-usage-outlier",
-    title: "a server uses much more memory than its neighbours",
+    title: "a server uses much more memory than its peers",
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&FACTOR, &FLOOR, &WARM],
@@ -23,13 +24,20 @@ pub(super) static CHECK: Check = Check {
     ..ON_SERVERS
 };
 
-static FACTOR: Threshold = Threshold::count("factor", 2, "times the median of the other servers");
+static FACTOR: Threshold = Threshold::count(
+    "factor",
+    2,
+    "multiple of the median of the other servers at which it is reported",
+);
 
 static FLOOR: Threshold =
-    Threshold::bytes("floor", 512 * MIB, "less than this above that median is no finding");
+    Threshold::bytes("floor", 512 * MIB, "minimum difference from that median");
 
-static WARM: Threshold =
-    Threshold::seconds("warm", 600, "younger servers are left out, because memory grows with time");
+static WARM: Threshold = Threshold::seconds(
+    "warm",
+    600,
+    "minimum uptime of the servers that are compared, because memory usage grows after a start",
+);
 
 struct MemoryUsageOutlier;
 
@@ -61,18 +69,23 @@ impl RowCheck for MemoryUsageOutlier {
         }
         let median = median(&mut others);
         let factor = median.saturating_mul(at.settings.count(&FACTOR));
-        if own < factor.max(median.saturating_add(at.settings.count(&FLOOR))) {
+        let threshold = factor.max(median.saturating_add(at.settings.count(&FLOOR)));
+        at.measure(server.subject(), Reading::bytes("memory", own).limit("threshold", threshold));
+        if own < threshold {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("compare the connections and streams of ")
+        let step = Phrase::from("compare the connections, subscriptions and memory streams of ")
             .subject()
-            .text(" with those of its neighbours");
-        let itself = || Subject::clone(server.subject());
-        let claim = Claim::new(Verb::HAVE, "more memory in use than its neighbours", step)
-            .detail(format!("{} MiB beside {} MiB", own / MIB, median / MIB))
-            .explained_by("SERVER_005", itself())
-            .explained_by("HINT_007", itself());
-        let summary = format!("{} MiB, the others have {} MiB", own / MIB, median / MIB);
+            .text(" with those of the other servers");
+        let used =
+            format!("{}, compared with a median of {}", words::bytes(own), words::bytes(median));
+        let claim =
+            Claim::new(Verb::state("uses", "use", "used"), "much more memory than its peers", step)
+                .run(Command::new("nats server list --sort=mem"))
+                .detail(used.as_str())
+                .explained_by("SERVER_005", Subject::clone(server.subject()))
+                .same_as("HINT_007");
+        let summary = format!("the server uses {used} on the other servers of its cluster");
         let others: Vec<Value> = neighbours(server).filter_map(|other| load(&other)).collect();
         Bad::new(Severity::Info, claim, summary)
             .detail("median", median)

@@ -1,4 +1,4 @@
-//! `CLUSTER_003`: a server keeps very many Raft groups.
+//! `CLUSTER_003`: a server has a high number of HA assets.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
@@ -7,12 +7,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "CLUSTER_003",
     slug: "high-ha-assets",
-    title: "a server keeps very many Raft groups",
+    title: "a server has a high number of HA assets",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&ASSETS, &SHARE],
@@ -21,11 +22,17 @@ pub(super) static CHECK: Check = Check {
     ..ON_SERVER_LOAD
 };
 
-static ASSETS: Threshold =
-    Threshold::count("assets", 1000, "replicated streams and consumers on one server");
+static ASSETS: Threshold = Threshold::count(
+    "assets",
+    1000,
+    "number of replicated streams and consumers on one server at which it is reported",
+);
 
-static SHARE: Threshold =
-    Threshold::percent("share", 90, "share of the limit max_ha_assets, where one is set");
+static SHARE: Threshold = Threshold::percent(
+    "share",
+    90,
+    "share of max_ha_assets at which it is reported, if that limit is set",
+);
 
 struct HighHaAssets;
 
@@ -45,25 +52,45 @@ impl RowCheck for HighHaAssets {
         }
         // The meta group is counted in the field and not in the limit.
         let assets = server.get(server::HA_ASSETS)?.saturating_sub(1);
-        let is_many = assets >= at.settings.count(&ASSETS);
+        let threshold = at.settings.count(&ASSETS);
+        let is_many = assets >= threshold;
         let most = match server.get(server::MAX_HA_ASSETS) {
             Err(_) if is_many => 0,
             most => most?,
         };
         let limit = i64::try_from(most).unwrap_or(i64::MAX);
         let near = Level::of(assets, limit).is_reached(at.settings.count(&SHARE), open);
+        // The limit that a finding is about: max_ha_assets, unless only the threshold is reached.
+        let by_setting = most > 0 && (near == Some(true) || !is_many);
+        let (setting, bound) =
+            if by_setting { ("max_ha_assets", most) } else { ("threshold", threshold) };
+        at.measure(server.subject(), Reading::count("HA assets", assets).limit(setting, bound));
         if near != Some(true) && !is_many {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("place new streams on other servers than ").subject();
-        let claim = Claim::new(Verb::HAVE, "very many replicated assets", step)
-            .detail(format!("{assets} streams and consumers"));
-        let limit = if most > 0 { format!(" of {most}") } else { String::new() };
-        Bad::new(
-            Severity::Warning,
-            claim,
-            format!("{assets}{limit} replicated streams and consumers"),
-        )
-        .into()
+        let step = Phrase::from("look for unused streams and consumers on ")
+            .subject()
+            .text(", and for consumers with more replicas than they need");
+        let counted = words::quantity(
+            assets,
+            "replicated stream or consumer",
+            "replicated streams and consumers",
+        );
+        let counted = format!("{counted} ({setting} {})", words::number(bound));
+        let (verb, what) = if by_setting {
+            (Verb::BE, "near max_ha_assets")
+        } else {
+            (Verb::HAVE, "a high number of HA assets")
+        };
+        let claim = Claim::new(verb, what, step)
+            .run(Command::new("nats server report jetstream --host={server}"))
+            .detail(counted.as_str())
+            .afterwards(
+                Phrase::from(
+                    "to find the cause, check which streams and consumers were created on ",
+                )
+                .subject(),
+            );
+        Bad::new(Severity::Warning, claim, format!("the server hosts {counted}")).into()
     }
 }

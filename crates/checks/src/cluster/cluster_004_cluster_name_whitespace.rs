@@ -1,4 +1,4 @@
-//! `CLUSTER_004`: a cluster or one of its servers has a blank in its name.
+//! `CLUSTER_004`: a cluster, gateway or server name contains whitespace.
 
 use std::collections::BTreeMap;
 
@@ -7,16 +7,16 @@ use nats_hindsight_model::rows::tables::{Server, server};
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
-use crate::blanks::has_blank;
+use crate::blanks::{blank_in, has_blank};
 use crate::check::Check;
 use crate::kit::{Bad, ClusterCheck, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
-use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::report::{Sentence, Severity};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "CLUSTER_004",
     slug: "cluster-name-whitespace",
-    title: "a cluster or one of its servers has a blank in its name",
+    title: "a cluster, gateway or server name contains whitespace",
     severity: Severity::Warning,
     category: "Consistency",
     scan: scan_clusters::<ClusterNameWhitespace>(),
@@ -48,15 +48,27 @@ impl ClusterCheck for ClusterNameWhitespace {
                 }
             }
         }
-        let Some((_, first)) = found.keys().next() else { return Ok(Outcome::Ok) };
-        let step = Phrase::from("rename ").name(first).text(" before the next upgrade");
-        let claim = Claim::new(Verb::HAVE, "a name with a blank", step)
-            .detail(Phrase::default().name(first));
+        let Some((kind, first)) = found.keys().next() else { return Ok(Outcome::Ok) };
+        let quoted = Sentence::from("\"").name(first).text("\"");
+        let step = Phrase::from(format!("rename {kind} "))
+            .sentence(&quoted)
+            .text(" before you upgrade to 2.11 or later");
+        let blank = blank_in(first);
+        let place =
+            if *kind == "cluster" { "its name".to_owned() } else { format!("a {kind} name") };
+        let claim = Claim::new(Verb::HAVE, format!("{blank} in {place}"), step)
+            .run(Command::new("nats server list"))
+            .detail(Phrase::default().sentence(&quoted))
+            .afterwards(
+                Phrase::from("to find the cause, check the server configurations that ")
+                    .subject()
+                    .text(" had"),
+            );
+        let summary = format!(
+            "{kind} name {quoted} contains {blank}; since 2.11, servers refuse to start with a space in their name or cluster name"
+        );
         let row = |((what, name), servers): (&(&str, SmolStr), &Vec<&SmolStr>)| json!({ "what": what, "name": name, "servers": servers });
         let names: Vec<Value> = found.iter().map(row).collect();
-        Bad::new(Severity::Warning, claim, "servers from 2.11 on refuse to start with such a name")
-            .detail("names", names)
-            .facts(facts)
-            .into()
+        Bad::new(Severity::Warning, claim, summary).detail("names", names).facts(facts).into()
     }
 }

@@ -1,4 +1,4 @@
-//! `CLUSTER_005`: two servers of a cluster have no route to each other.
+//! `CLUSTER_005`: a route between two servers of a cluster is missing.
 //!
 //! No table fits, because a missing route has no row, and pools are remembered by pair of processes, whatever
 //! their cluster is called.
@@ -22,12 +22,14 @@ use self::pools::Pool;
 use crate::check::{Check, Follow, Scan};
 use crate::kit::{Bad, Judged, Outcome, Pair, YOUNG, all_answered, judge_clusters};
 use crate::report::Severity;
-use crate::verdict::{Citation, Claim, Fact, Judging, Phrase, Reason, Verb, entry};
+use crate::server::steps::find_in_logs;
+use crate::verdict::{Citation, Claim, Command, Fact, Judging, Phrase, Reason, Verb, entry};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "CLUSTER_005",
     slug: "route-count-low",
-    title: "two servers of a cluster have no route to each other",
+    title: "a route between two servers of a cluster is missing",
     severity: Severity::Warning,
     category: "Health",
     subject: "cluster",
@@ -119,14 +121,35 @@ fn bad(missing: &[[&SmolStr; 2]], census: &Census, at: &Judging<'_>) -> Bad {
     let in_all =
         all.iter().find(|name| pairs.len() > 1 && pairs.iter().all(|pair| pair.contains(name)));
     let first = in_all.map_or(&pairs[0][0], |name| *name);
-    let between = Phrase::from("between ").name(&pairs[0][0]).text(" and ").name(&pairs[0][1]);
-    let step = Phrase::from("check that the other servers reach the route port of ").name(first);
+    let more = match pairs.len() - 1 {
+        0 => String::new(),
+        more => format!(", and {}", words::count(more, "more pair", "more pairs")),
+    };
+    let between = Phrase::from("between ").names(&pairs[0]).text(&more);
+    let step =
+        Phrase::from("check that the other servers can reach the cluster port of ").name(first);
     let evidence =
         missing.iter().flat_map(|[a, b]| [(a, b), (b, a)]).map(|(by, of)| fact(by, of, census));
-    let claim = Claim::new(Verb::HAVE, "servers without a route", step).detail(between);
+    let claim = Claim::new(
+        Verb::BE,
+        if pairs.len() == 1 { "missing a route" } else { "missing routes" },
+        step,
+    )
+    .run(Command::new("nats server report routes --cluster={cluster}"))
+    .then(
+        Phrase::from("search the log of ")
+            .name(first)
+            .text(" for \"Error trying to connect to route\""),
+    )
+    .at_that_time()
+    .detail(between)
+    .afterwards(find_in_logs("Router connection closed"));
     let summary = match pairs.len() {
-        1 => format!("{} and {} do not list each other", pairs[0][0], pairs[0][1]),
-        count => format!("{count} pairs of servers do not list each other"),
+        1 => format!(
+            "{} and {} are both running, but have no route to each other",
+            pairs[0][0], pairs[0][1]
+        ),
+        count => format!("{count} pairs of servers have no route to each other"),
     };
     Bad::new(if passing { Severity::Info } else { Severity::Warning }, claim, summary)
         .kind("apart")

@@ -1,4 +1,4 @@
-//! `CLUSTER_006`: clients connect again and again.
+//! `CLUSTER_006`: a cluster has high connection churn.
 
 use std::collections::BTreeMap;
 
@@ -10,17 +10,18 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, ClusterCheck, Ended, Judged, ON_CLUSTERS, ON_SERVER_LOAD, Outcome, Seen, scan_clusters,
+    Bad, ClusterCheck, Ended, Judged, ON_CLUSTERS, ON_SERVER_LOAD, Outcome, Seen, cluster_of,
+    scan_clusters,
 };
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb, millis_between};
 use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "CLUSTER_006",
     slug: "connection-churn-high",
-    title: "clients connect again and again",
+    title: "a cluster has high connection churn",
     severity: Severity::Warning,
     category: "Errors",
     required: ON_SERVER_LOAD.required,
@@ -31,10 +32,10 @@ pub(super) static CHECK: Check = Check {
 };
 
 static NEW: Threshold =
-    Threshold::count("new", 500, "fewer new connections between two epochs are no finding");
+    Threshold::count("new", 500, "minimum number of new connections between two snapshots");
 
 static LIFETIME: Threshold =
-    Threshold::seconds("lifetime", 60, "connections that last longer on average are no finding");
+    Threshold::seconds("lifetime", 60, "average connection lifetime below which it is reported");
 
 /// The collector connects for every epoch.
 const COLLECTOR: &str = "hindsight collect";
@@ -84,11 +85,15 @@ impl ClusterCheck for ConnectionChurnHigh {
         let ended = Ended::of_all(servers, at);
         let new = total.saturating_sub(before.total).saturating_sub(ended.named(COLLECTOR));
         let lifetime_ms = lifetime_ms(open, new, millis_between(before.time, time));
+        if let Some(cluster) = cluster_of(servers) {
+            let reading = Reading::count("new connections", new);
+            at.measure(&cluster, reading.limit("threshold", at.settings.count(&NEW)));
+        }
         let is_short = lifetime_ms < at.settings.millis(&LIFETIME);
         if new < at.settings.count(&NEW).max(1) || !is_short {
             return Ok(Outcome::Ok);
         }
-        bad(servers, new, lifetime_ms, &ended).into()
+        bad(servers, (new, millis_between(before.time, time)), lifetime_ms, &ended).into()
     }
 }
 
@@ -98,22 +103,33 @@ fn lifetime_ms(open: u64, new: u64, time_ms: i64) -> i64 {
     i64::try_from(lifetime).unwrap_or(i64::MAX)
 }
 
-fn bad(servers: &[Seen<'_, Server>], new: u64, lifetime_ms: i64, ended: &Ended) -> Bad {
+fn bad(
+    servers: &[Seen<'_, Server>],
+    (new, within_ms): (u64, i64),
+    lifetime_ms: i64,
+    ended: &Ended,
+) -> Bad {
     let names: Vec<SmolStr> = ended.names().into_iter().filter(|name| name != COLLECTOR).collect();
     let step = if names.is_empty() {
-        Phrase::from("find the program that connects to ").subject().text(" for every message")
+        Phrase::from("find the application that keeps reconnecting to ").subject()
     } else {
-        Phrase::from("let ").names(&names).text(" keep their connections open")
+        Phrase::from("check why ").names(&names).text(" cannot reuse one long-lived connection")
     };
-    let claim = Claim::new(Verb::HAVE, "clients that connect again and again", step)
-        .detail(format!("{new} new connections"));
+    let counted = words::quantity(new, "new connection", "new connections");
+    let counted = format!("{counted} in {}", words::duration_ms(within_ms));
+    let claim = Claim::new(Verb::HAVE, "high connection churn", step)
+        .run(Command::new("nats server report connections --state=closed --top=50"))
+        .detail(counted.as_str())
+        .afterwards(
+            Phrase::from("to find the cause, check which applications kept reconnecting to ")
+                .subject(),
+        );
     let claim = servers.iter().fold(claim, |claim, server| {
         let seat = || Subject::clone(server.subject());
         claim.explained_by("HINT_001", seat()).explained_by("SERVER_008", seat())
     });
     let lifetime = words::duration_ms(lifetime_ms);
-    let summary =
-        format!("{new} connections since the epoch before, which last {lifetime} on average");
+    let summary = format!("clients opened {counted}, with an average lifetime of {lifetime}");
     let columns = [server::CONNECTIONS.declared(), server::TOTAL_CONNECTIONS.declared()];
     Bad::new(Severity::Warning, claim, summary)
         .detail("new", new)

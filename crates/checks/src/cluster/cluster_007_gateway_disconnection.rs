@@ -1,4 +1,4 @@
-//! `CLUSTER_007`: a server has no connection to another cluster.
+//! `CLUSTER_007`: a gateway connection to another cluster is down.
 //!
 //! No table fits, because it judges the gateways that have no row: those that are only configured, and those that
 //! were connected once.
@@ -19,12 +19,13 @@ use crate::check::{Check, Follow, Scan};
 use crate::kit::YOUNG;
 use crate::report::{Severity, Subject};
 use crate::subjects::{server as seat, unheard as why_unheard};
-use crate::verdict::{Citation, Claim, FindingDraft, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Citation, Claim, Command, FindingDraft, Judging, Phrase, Reason, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "CLUSTER_007",
     slug: "gateway-disconnection",
-    title: "a server has no connection to another cluster",
+    title: "a gateway connection to another cluster is down",
     severity: Severity::Critical,
     category: "Health",
     subject: "gateway",
@@ -156,8 +157,7 @@ fn draft(
     let mut names: Vec<&SmolStr> = without.iter().map(|links| &links.server).collect();
     names.order();
     let kind = if without.len() == members { "all" } else { "some" };
-    let step = Phrase::from("check the network from ").names(&names).text(" to ").subject();
-    let claim = Claim::new(Verb::BE, "down", step).detail(Phrase::from("from ").names(&names));
+    let claim = claim(remote, behind, &names);
     let evidence = without.iter().map(|links| {
         let reply = Citation::data(Endpoint::GATEWAYZ, &links.server, links.bare);
         reply.fact("connection", serde_json::Value::Null, field("outbound_gateways", remote))
@@ -166,12 +166,39 @@ fn draft(
         severity: if passing { Severity::Info } else { Severity::Critical },
         claim,
         summary: format!(
-            "{} of {members} servers have no connection to cluster {remote}",
-            without.len()
+            "the outbound gateway connection to cluster {remote} is missing on {} of {}",
+            without.len(),
+            words::count(members, "server", "servers")
         ),
         key_fields: BTreeMap::from([("kind", kind.into())]),
         details: json!({ "kind": kind, "servers": names, "behind": behind }),
         evidence: evidence.collect(),
         members: BTreeSet::new(),
     }
+}
+
+/// `behind` are the servers of the remote cluster that did not answer, and `without` those that lack the connection.
+fn claim(remote: &str, behind: &[SmolStr], without: &[&SmolStr]) -> Claim {
+    let step = if behind.is_empty() {
+        Phrase::from("check that ")
+            .names(without)
+            .text(" can reach the gateway port of cluster ")
+            .name(remote)
+    } else {
+        let are = if behind.len() == 1 { " is running" } else { " are running" };
+        Phrase::from("check that ")
+            .names(behind)
+            .text(are)
+            .text(", and reachable on the gateway port from ")
+            .names(without)
+    };
+    let logs = if without.len() == 1 { "log" } else { "logs" };
+    let afterwards = Phrase::from(format!("to find the cause, search the {logs} of "))
+        .names(without)
+        .text(" for \"Gateway connection closed\"");
+    Claim::new(Verb::BE, "down", step)
+        .run(Command::new("nats server report gateways --cluster={cluster}"))
+        .detail(Phrase::from("no outbound connection from ").names(without))
+        .afterwards(afterwards)
+        .explained_by_any("HINT_001", behind.iter().map(|server| seat(remote, server)))
 }

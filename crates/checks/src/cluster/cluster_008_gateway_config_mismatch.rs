@@ -1,4 +1,4 @@
-//! `CLUSTER_008`: servers of a cluster are configured to reach different clusters.
+//! `CLUSTER_008`: servers in a cluster have different gateway configurations.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,12 +12,13 @@ use smol_str::SmolStr;
 use crate::check::Check;
 use crate::kit::{Bad, ClusterCheck, Hidden, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::server::steps::find_in_logs;
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "CLUSTER_008",
     slug: "gateway-config-mismatch",
-    title: "servers of a cluster are configured to reach different clusters",
+    title: "servers in a cluster have different gateway configurations",
     severity: Severity::Info,
     category: "Consistency",
     enriching: &[
@@ -71,16 +72,28 @@ fn bad(sets: &Sets<'_, '_>, servers: &[Seen<'_, Server>]) -> Result<Bad, Hidden>
     // Without a majority nobody is odd.
     let odd = sets.iter().filter(|(set, _)| most.is_some_and(|most| most != *set));
     let odd: Vec<&str> = odd.flat_map(|(_, same)| same).map(|one| one.name().as_str()).collect();
-    let all = || servers.iter().map(|server| server.name().as_str()).collect();
-    let names = if odd.is_empty() { all() } else { odd.clone() };
     let (severity, summary) = if is_cut_off(sets)? {
-        (Severity::Warning, "a server that lacks a gateway has no connection to that cluster")
+        (
+            Severity::Warning,
+            "a server lacks a gateway in its configuration, and has no connection to that cluster or would reject it",
+        )
     } else {
-        (Severity::Info, "servers that lack a gateway found the cluster through others")
+        (
+            Severity::Info,
+            "some servers lack a gateway in their configuration, and rely on gateway discovery to reach that cluster",
+        )
     };
-    let step = Phrase::from("compare the gateways in the configuration of ").names(&names);
-    let claim = Claim::new(Verb::HAVE, "different gateways on its servers", step)
-        .detail(Phrase::default().names(&names));
+    let step = if odd.is_empty() {
+        Phrase::from("compare the gateway blocks of the servers in ").subject()
+    } else {
+        Phrase::from("compare the gateway block of ")
+            .names(&odd)
+            .text(" with that of the other servers")
+    };
+    let claim = Claim::new(Verb::HAVE, "inconsistent gateway configurations", step)
+        .run(Command::new("nats server report gateways --cluster={cluster}"))
+        .detail(first_missing(sets))
+        .afterwards(find_in_logs("Starting nats-server"));
     let row = |(set, same): (&BTreeSet<SmolStr>, &Vec<&Seen<'_, Server>>)| {
         let servers: Vec<&SmolStr> = same.iter().map(|server| server.name()).collect();
         json!({ "gateways": set, "servers": servers })
@@ -90,6 +103,20 @@ fn bad(sets: &Sets<'_, '_>, servers: &[Seen<'_, Server>]) -> Result<Bad, Hidden>
         .detail("sets", sets.iter().map(row).collect::<Vec<Value>>())
         .detail("odd", odd)
         .facts(servers.iter().flat_map(|server| server.told_facts(&columns))))
+}
+
+/// A gateway that only some servers have: `gateway C not configured on a3`.
+fn first_missing(sets: &Sets<'_, '_>) -> Phrase {
+    let lacking = |gateway: &SmolStr| {
+        let without = sets.iter().filter(|(set, _)| !set.contains(gateway));
+        let mut names: Vec<&SmolStr> =
+            without.flat_map(|(_, same)| same).map(|one| one.name()).collect();
+        names.sort_unstable();
+        let phrase =
+            || Phrase::from("gateway ").name(gateway).text(" not configured on ").names(&names);
+        (!names.is_empty()).then(phrase)
+    };
+    sets.keys().flatten().find_map(lacking).unwrap_or_default()
 }
 
 /// Whether a server that lacks a gateway does not reach that cluster, or would turn it away.

@@ -1,5 +1,6 @@
-//! `HINT_015`: servers are not those of the inventory.
+//! `HINT_015`: a server does not match the inventory.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -7,20 +8,22 @@ use nats_hindsight_model::View;
 use nats_hindsight_model::census::Server;
 use nats_hindsight_model::clusters::{Cluster, ClusterTracker, TrackedCensus};
 use nats_hindsight_model::order::IntoMap as _;
+use nats_hindsight_model::version::direction;
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
 use super::draft;
 use crate::check::{Check, Follow, Scan};
 use crate::report::{Severity, Subject};
+use crate::server::steps::find_in_log;
 use crate::subjects::{self, PRESENCE, clusters};
-use crate::verdict::{Claim, Fact, FindingDraft, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Command, Fact, FindingDraft, Judging, Phrase, Reason, Verb};
 use nats_hindsight_verdict::inventory::ListedCluster;
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_015",
     slug: "server-not-as-listed",
-    title: "a server is not as the inventory has it",
+    title: "a server does not match the inventory",
     severity: Severity::Warning,
     category: "Consistency",
     subject: "server",
@@ -102,7 +105,7 @@ fn judge_cluster(
         }
     }
     for seat in cluster.departed.keys().filter(|seat| !is_listed(seat)) {
-        out.ended(subjects::server(&cluster.key, seat), "it is gone");
+        out.ended(subjects::server(&cluster.key, seat), "the server left the cluster");
     }
     for seat in cluster.silent.keys() {
         let subject = subjects::server(&cluster.key, seat);
@@ -111,25 +114,55 @@ fn judge_cluster(
 }
 
 fn unlisted() -> FindingDraft {
-    let step = Phrase::from("take ").subject().text(" out of the system, or add it to the list");
-    let claim = Claim::new(Verb::BE, "not in the inventory", step).proven("it answers");
-    draft("unlisted", claim, "it answers, and nobody listed it", Vec::new())
+    let step = Phrase::from("check whether ")
+        .subject()
+        .text(" should be in this system, and if so, update the inventory");
+    let claim = claim(Verb::BE, "not in the inventory", step).proven("the server responded");
+    draft(
+        "unlisted",
+        claim,
+        "the server is running, but the inventory does not list it",
+        Vec::new(),
+    )
 }
 
 fn missing(subject: Subject) -> FindingDraft {
-    let step = Phrase::from("start ").subject().text(", or take it out of the inventory");
-    let claim = Claim::new(Verb::BE, "missing", step)
-        .concluded("the others answered, and none of them names it")
+    let step =
+        Phrase::from("start ").subject().text(", or update the inventory after a planned removal");
+    let claim = claim(Verb::BE, "missing from its cluster", step)
+        .detail("listed in the inventory")
+        .afterwards(Phrase::from("to find the cause, read the log of ").subject())
+        .concluded("all other servers responded, and none has a route to this one")
         .explained_by("HINT_001", subject);
-    draft("missing", claim, "it is in the inventory, and not there", Vec::new())
+    draft(
+        "missing",
+        claim,
+        "the inventory lists the server, but it is not in the cluster",
+        Vec::new(),
+    )
 }
 
 fn outdated(server: &Server, wanted: &str, cluster: Subject) -> FindingDraft {
     let version = server.version.as_ref().map_or("", |version| version.value.as_str());
-    let step = Phrase::from("bring ").subject().text(" to ").name(wanted);
+    // A downgrade can make streams unreadable, and it is the inventory that lags during an upgrade.
+    let step = if direction(version, wanted) == Some(Ordering::Less) {
+        Phrase::from("upgrade ").subject().text(" to ").name(wanted).text(", one server at a time")
+    } else {
+        Phrase::from("if ")
+            .name(version)
+            .text(" is the intended version of ")
+            .subject()
+            .text(", update the inventory")
+    };
     let what = Phrase::default().name(version).text(" instead of ").name(wanted);
-    let claim = Claim::new(Verb::RUN, what, step).explained_by("SERVER_002", cluster);
+    let claim = claim(Verb::RUN, what, step).explained_by("SERVER_002", cluster);
     let fact = server.version.as_ref().map(|version| Fact::of("version", version, &server.name));
-    let summary = format!("it runs {version}; the inventory wants {wanted}");
+    let summary = format!("the server runs {version}, but the inventory specifies {wanted}");
     draft("version", claim, &summary, fact.into_iter().collect())
+}
+
+fn claim(verb: Verb, what: impl Into<Phrase>, step: Phrase) -> Claim {
+    Claim::new(verb, what, step)
+        .run(Command::new("nats server list"))
+        .afterwards(find_in_log("Starting nats-server"))
 }

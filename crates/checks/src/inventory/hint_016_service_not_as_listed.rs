@@ -1,4 +1,4 @@
-//! `HINT_016`: services are not those of the inventory.
+//! `HINT_016`: a service does not match the inventory.
 
 use std::collections::BTreeSet;
 
@@ -10,16 +10,17 @@ use smol_str::SmolStr;
 
 use super::draft;
 use crate::check::{Check, Follow, Scan};
-use crate::report::{Severity, Subject};
+use crate::report::{Sentence, Severity, Subject};
 use crate::services::{ServiceView, reason, services, views};
 use crate::subjects::{PRESENCE, service};
-use crate::verdict::{Claim, FindingDraft, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Command, FindingDraft, Judging, Phrase, Reason, Verb};
+use crate::words;
 use nats_hindsight_verdict::inventory::ListedService;
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_016",
     slug: "service-not-as-listed",
-    title: "a service is not as the inventory has it",
+    title: "a service does not match the inventory",
     severity: Severity::Warning,
     category: "Consistency",
     subject: "service",
@@ -122,29 +123,47 @@ fn judge_unseen(wanted: &ListedService, facts: &ServiceFacts, out: &mut Judging<
 }
 
 fn unlisted() -> FindingDraft {
-    let step = Phrase::from("stop ").subject().text(", or add it to the inventory");
-    let claim = Claim::new(Verb::BE, "not in the inventory", step).proven("it has instances");
-    draft("unlisted", claim, "it has instances, and nobody listed it", Vec::new())
+    let step = Phrase::from("check whether ")
+        .subject()
+        .text(" should run in this system, and if so, update the inventory");
+    let claim =
+        claim(Verb::BE, "not in the inventory", step).proven("instances of the service were found");
+    draft(
+        "unlisted",
+        claim,
+        "the service is running, but the inventory does not list it",
+        Vec::new(),
+    )
 }
 
 fn outdated(versions: &BTreeSet<&SmolStr>, wanted: &str) -> FindingDraft {
     let names: Vec<&SmolStr> = versions.iter().copied().collect();
-    let what = Phrase::default().names(&names).text(" instead of ").name(wanted);
-    let step = Phrase::from("roll out ").subject().text(" ").name(wanted).text(" to the end");
-    let claim = Claim::new(Verb::RUN, what, step).proven("its instances say so");
-    draft("version", claim, &format!("the inventory wants {wanted}"), Vec::new())
+    let running = Sentence::default().names(&names, 3);
+    let what = Phrase::default().sentence(&running).text(" instead of ").name(wanted);
+    let step = Phrase::from("finish the rollout of ")
+        .subject()
+        .text(", or update the inventory if ")
+        .name(wanted)
+        .text(" is out of date");
+    let claim = claim(Verb::RUN, what, step).proven("the instances report their version");
+    let summary = format!("instances run {running}, but the inventory specifies {wanted}");
+    draft("version", claim, &summary, Vec::new())
 }
 
 fn too_few(subject: Subject, there: usize, wanted: usize) -> FindingDraft {
-    let step = Phrase::from("start more instances of ").subject();
-    let claim = match there {
-        0 => Claim::new(Verb::BE, "missing", step),
-        _ => Claim::new(Verb::HAVE, "too few instances", step),
-    };
-    let claim = claim.detail(format!("{there} of {wanted}"));
-    let claim = claim
-        .concluded("everybody was asked, and no more answered")
+    let step = Phrase::from("start the missing instances of ").subject();
+    let what = if there == 0 { "no instances" } else { "too few instances" };
+    let claim = claim(Verb::HAVE, what, step)
+        .detail(format!("{there} of {wanted} in the inventory"))
+        .concluded("the account was queried, and no further instance responded")
         .explained_by("SERVICE_002", subject);
-    let summary = format!("it has {there} instances; the inventory wants {wanted}");
+    let instances = words::count(there, "instance", "instances");
+    let summary = format!("the service has {instances}, but the inventory specifies {wanted}");
     draft(if there == 0 { "missing" } else { "instances" }, claim, &summary, Vec::new())
+}
+
+fn claim(verb: Verb, what: impl Into<Phrase>, step: Phrase) -> Claim {
+    Claim::new(verb, what, step)
+        .run(Command::new("nats service list {service}"))
+        .afterwards(Phrase::from("to find the cause, check the deployments of ").subject())
 }

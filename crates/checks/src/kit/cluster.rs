@@ -100,6 +100,12 @@ fn judge_cluster(
     }
 }
 
+/// The cluster of some servers, to measure a number of it.
+pub(crate) fn cluster_of(servers: &[Seen<'_, Server>]) -> Option<Arc<Subject>> {
+    let Subject::Server { cluster, .. } = &**servers.first()?.subject() else { return None };
+    Some(Arc::new(Subject::Cluster { cluster: cluster.clone() }))
+}
+
 /// Fails if a cluster may have members that did not answer.
 pub(crate) fn all_answered(cluster: &Cluster) -> Result<(), Hidden> {
     hidden_members(cluster).map_or(Ok(()), |(reason, by)| Err(Hidden::behind_all(reason, by)))

@@ -56,7 +56,9 @@ pub(crate) use account::{ON_ACCOUNTS, details as account_details, names as accou
 pub(crate) use account_clients::AccountClients;
 pub(crate) use attendance::YOUNG;
 pub(crate) use clients::{Client, ClientLists};
-pub(crate) use cluster::{ClusterCheck, ON_CLUSTERS, all_answered, judge_clusters, scan_clusters};
+pub(crate) use cluster::{
+    ClusterCheck, ON_CLUSTERS, all_answered, cluster_of, judge_clusters, scan_clusters,
+};
 pub(crate) use consumer::{ON_CONSUMERS, SECOND_LOOK, consumer_clock, idle_ms, is_idle};
 pub(crate) use counter::{Counter, HOUR_MS, PER_HOUR, Trouble};
 pub(crate) use ended::Ended;

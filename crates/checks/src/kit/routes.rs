@@ -17,7 +17,7 @@ use super::account::told;
 use super::{Hidden, Judged, Link, ON_CLUSTERS, Outcome, ToldRow, all_answered, judge_clusters};
 use crate::check::{Check, Follow, Scan};
 use crate::report::Subject;
-use crate::subjects::seat_of;
+use crate::subjects::{self, seat_of};
 use crate::verdict::{Judging, Reason, Suspicion};
 
 /// What all checks on routes declare. Their columns include `route::ID` and `route::REMOTE_ID`.
@@ -97,6 +97,17 @@ impl<'a> Mesh<'a> {
             }
         }
         pairs
+    }
+
+    /// The routes that the servers of this cluster list.
+    pub(crate) fn own_routes(&self) -> impl Iterator<Item = Link<'a, Route>> + use<'a> {
+        let (answered, lists) = (&self.cluster.answered, self.all.lists.iter());
+        lists.filter(move |(id, _)| answered.contains(id)).flat_map(routes).map(|(_, link)| link)
+    }
+
+    /// The cluster, to measure a number of it.
+    pub(crate) fn subject(&self) -> Arc<Subject> {
+        Arc::new(subjects::cluster(self.cluster))
     }
 
     /// The routes of this cluster and of all others.

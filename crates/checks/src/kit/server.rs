@@ -8,19 +8,20 @@ use nats_hindsight_model::census::{Census, SERVER_ENDPOINTS};
 use nats_hindsight_model::epoch::{AccountzRecord, ToldReply};
 use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::{
-    ClosedPage, ConnectionPage, Gateways, Health, JetStream, Server,
+    ClosedPage, ConnectionPage, Gateways, Health, JetStream, Server, server,
 };
 use nats_hindsight_model::rows::{Column, Declared, Row, Table};
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
 use super::attendance::Attendance;
+use super::counter::Counter;
 use super::entries::{Entity, Entry, Seen, ToldRow, cite};
 use super::hidden::Hidden;
 use crate::check::{Check, Scan};
 use crate::report::{Severity, Subject};
 use crate::subjects::{PRESENCE, seat_of, silent_servers, unheard};
-use crate::verdict::{Claim, Fact, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Fact, Judging, Reading, Reason};
 
 /// What all checks on servers declare.
 pub(crate) const ON_SERVERS: Check = Check {
@@ -100,17 +101,6 @@ impl<'a, T: Entity<Context = Process>> Seen<'a, T> {
             .explained_by("SERVER_002", cluster)
     }
 
-    /// Claims trouble with the links to other servers. One of them was lost, or two do not reach each other:
-    /// counters do not tell which server it was.
-    pub(crate) fn trouble_with_links(&self, what: &str, detail: String) -> Claim {
-        let step =
-            Phrase::from("check the network between ").subject().text(" and the other servers");
-        let claim = Claim::new(Verb::HAVE, what, step).detail(detail);
-        let others = self.attendance().seats().filter(|seat| *seat != **self.subject());
-        let cluster = Subject::Cluster { cluster: self.context().cluster.clone() };
-        claim.explained_by_any("HINT_001", others).explained_by("CLUSTER_005", cluster)
-    }
-
     /// Cites what its row has in some columns.
     pub(crate) fn told_facts(&self, columns: &[&'static Declared]) -> Vec<Fact> {
         self.cite(columns).into_iter().map(|(_, fact)| fact).collect()
@@ -127,6 +117,19 @@ impl<'a> Seen<'a, Server> {
                 Err(missing.into())
             }
             Err(_) => Ok(None),
+        }
+    }
+
+    /// Measures how much a counter has grown. `before` is its state before this epoch is counted.
+    pub(crate) fn measure_growth(
+        &self,
+        (name, count): (&'static str, u64),
+        mut before: Counter,
+        threshold: u64,
+        at: &Judging<'_>,
+    ) {
+        if let Ok(new) = self.get(server::START).and_then(|start| before.growth(count, start)) {
+            at.measure(self.subject(), Reading::count(name, new).limit("threshold", threshold));
         }
     }
 

@@ -1,4 +1,4 @@
-//! `HINT_006`: a certificate of a cluster ends soon.
+//! `HINT_006`: a TLS certificate is about to expire, or has expired.
 
 mod certificate;
 
@@ -12,16 +12,17 @@ use self::certificate::Certificate;
 use crate::check::Check;
 use crate::kit::{
     Bad, CRITICAL_WITHIN, ClusterCheck, EXPIRING_WITHIN, Hidden, Judged, ON_CLUSTERS, Outcome,
-    Seen, URGENT_WITHIN, scan_clusters, urgency,
+    Seen, URGENT_WITHIN, cluster_of, scan_clusters, urgency,
 };
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::server::steps::with_reload;
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
 use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_006",
     slug: "certificate-expiring",
-    title: "a certificate of a cluster ends soon",
+    title: "a TLS certificate is about to expire, or has expired",
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&EXPIRING_WITHIN, &URGENT_WITHIN, &CRITICAL_WITHIN],
@@ -60,6 +61,13 @@ impl ClusterCheck for CertificateExpiring {
             all.extend(certificates);
         }
         let within = at.settings.millis(&EXPIRING_WITHIN);
+        if let Some((left_ms, cluster)) =
+            all.iter().map(|one| one.left_ms).min().zip(cluster_of(servers))
+        {
+            let nanoseconds = |ms: i64| u64::try_from(ms).unwrap_or(0).saturating_mul(1_000_000);
+            let left = Reading::nanoseconds("time until expiry", nanoseconds(left_ms));
+            at.measure(&cluster, left.limit("threshold", nanoseconds(within)));
+        }
         let (mut soon, later): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|one| one.left_ms <= within);
         soon.order_by_key(|one| one.left_ms);
@@ -84,18 +92,25 @@ fn bad(first: &Certificate, soon: &[Certificate], later: &[Certificate], at: &Ju
     let severity = urgency(first.left_ms, at).unwrap_or(Severity::Info);
     let alike = soon.iter().filter(|one| (one.listener, one.end) == (first.listener, first.end));
     let names: Vec<SmolStr> = alike.map(|one| one.server.clone()).collect();
-    let step = Phrase::from("renew the certificate of ")
+    let (what, expires) = if first.left_ms < 0 {
+        ("an expired TLS certificate", "expired")
+    } else {
+        ("an expiring TLS certificate", "expires")
+    };
+    let check = Phrase::from("check tls_cert_not_after on ")
         .names(&names)
-        .text(" and reload the configuration");
-    let is_over = first.left_ms < 0;
-    let what =
-        if is_over { "a certificate that has ended" } else { "a certificate that ends soon" };
+        .text(" and renew the certificate");
     let date = first.end.strftime("%Y-%m-%d");
-    let claim = Claim::new(Verb::HAVE, what, step)
-        .detail(Phrase::from(format!("for {}, {date}, on ", first.listener)).names(&names));
+    let claim = Claim::new(Verb::HAVE, what, check)
+        .run(Command::new("nats server request variables").flag("--name", &first.server))
+        .detail(Phrase::from(format!("for {} on ", first.listener)).names(&names).text(&format!(", valid until {date}")))
+        .afterwards(Phrase::from("to find the cause, check why the certificate of ").subject().text(" was not renewed and reloaded"))
+        .then("install the new certificate and reload each server, which also applies any other edits to its configuration");
+    let claim = with_reload(claim, &first.server_id);
     let left = words::duration_ms(first.left_ms.abs());
-    let when = if is_over { format!("{left} ago") } else { format!("in {left}") };
-    let summary = format!("the certificate for {} ends at {}, {when}", first.listener, first.end);
+    let when = if first.left_ms < 0 { format!("{left} ago") } else { format!("in {left}") };
+    let summary =
+        format!("the TLS certificate for {} {expires} at {}, {when}", first.listener, first.end);
     // Some members may have the new one already.
     let is_rolling = later.iter().any(|one| soon.iter().any(|old| old.listener == one.listener));
     let rows: Vec<Value> = soon.iter().map(Certificate::row).collect();

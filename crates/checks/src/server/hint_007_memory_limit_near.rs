@@ -1,4 +1,4 @@
-//! `HINT_007`: a server is about to reach its memory limit.
+//! `HINT_007`: a server's memory usage is near GOMEMLIMIT.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
@@ -7,12 +7,12 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_007",
     slug: "memory-limit-near",
-    title: "a server is about to reach its memory limit",
+    title: "a server's memory usage is near GOMEMLIMIT",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE],
@@ -22,7 +22,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static SHARE: Threshold =
-    Threshold::percent("share", 90, "share of the limit from which on it is a finding");
+    Threshold::percent("share", 90, "share of GOMEMLIMIT at which it is reported");
 
 struct MemoryLimitNear;
 
@@ -36,12 +36,18 @@ impl RowCheck for MemoryLimitNear {
     fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
         let limit = i64::try_from(server.get(server::MEMORY_LIMIT)?).unwrap_or_default();
         let level = Level::of(server.get(server::MEMORY)?, limit);
-        level.judge(&SHARE, open, at, |level| {
-            let step =
-                Phrase::from("give ").subject().text(" more memory, or fewer clients and streams");
-            let claim = Claim::new(Verb::HAVE, "little memory left", step)
-                .detail(format!("{} % of GOMEMLIMIT", level.percent()));
-            Bad::new(Severity::Warning, claim, level.in_words("bytes"))
+        let memory = (|used| Reading::bytes("memory", used), "GOMEMLIMIT");
+        level.measured(server.subject(), memory, at).judge(&SHARE, open, at, |level| {
+            let step = Phrase::from("check what uses the memory of ")
+                .subject()
+                .text(": connections, subscriptions or memory streams");
+            let used = format!("{} % of GOMEMLIMIT ({})", level.percent(), level.of_limit("bytes"));
+            let claim = Claim::new(Verb::BE, "low on memory", step)
+                .run(Command::new("nats server info {server}"))
+                .then("if the load is expected, raise GOMEMLIMIT and the container's memory limit together, which needs a restart")
+                .detail(used.as_str())
+                .afterwards(Phrase::from("to find the cause, check which connections or memory streams grew on ").subject());
+            Bad::new(Severity::Warning, claim, format!("the process uses {used}"))
         })
     }
 }

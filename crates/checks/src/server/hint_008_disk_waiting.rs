@@ -1,4 +1,4 @@
-//! `HINT_008`: operations on the files of a server had to wait.
+//! `HINT_008`: a server had to wait for disk I/O.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
@@ -6,12 +6,13 @@ use nats_hindsight_model::rows::tables::{Server, server};
 use crate::check::Check;
 use crate::kit::{Bad, Counter, Judged, ON_SERVERS, Outcome, PER_HOUR, RowCheck, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_008",
     slug: "disk-waiting",
-    title: "operations on the files of a server had to wait",
+    title: "a server had to wait for disk I/O",
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&PER_HOUR],
@@ -37,14 +38,21 @@ impl RowCheck for DiskWaiting {
         let Ok(count) = server.row()?.get(server::DISK_WAITS) else {
             return Ok(Outcome::NotApplicable);
         };
+        server.measure_growth(("new disk I/O waits", count), *past, 0, at);
         let trouble = past.trouble(count, server.get(server::START)?, 1, at)?;
         let Some(trouble) = trouble else { return Ok(Outcome::Ok) };
         let longest = server.get(server::DISK_LONGEST_WAIT)? / 1_000_000;
-        let step = Phrase::from("look at the latency of the disk of ").subject();
-        let claim = Claim::new(Verb::HAVE, "a disk that does not keep up", step)
-            .detail(format!("{} waits", trouble.in_words()));
+        let longest = words::duration_ms(i64::try_from(longest).unwrap_or(i64::MAX));
+        let waits = format!("{}, the longest {longest}", trouble.counted("wait", "waits"));
+        let step = Phrase::from("check disk latency and IOPS limits on the host of ")
+            .subject()
+            .text(", and whether disk_io_wait_stats still grows");
+        let claim = Claim::new(Verb::state("waits", "wait", "waited"), "for disk I/O", step)
+            .run(Command::new("nats server request variables --name={server}"))
+            .detail(waits.as_str())
+            .afterwards(Phrase::from("to find the cause, check the disk metrics of ").subject());
         let summary = format!(
-            "thousands of operations on files ran at once, so others had to wait, up to {longest} ms"
+            "file operations queued at the server's limit for concurrent disk I/O: {waits}"
         );
         trouble.count_in(Bad::new(Severity::Warning, claim, summary)).into()
     }

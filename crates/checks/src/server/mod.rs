@@ -6,6 +6,7 @@ mod hint_003_clock_skew;
 mod hint_006_certificate_expiring;
 mod hint_007_memory_limit_near;
 mod hint_008_disk_waiting;
+mod links;
 mod server_001_connection_readiness_failure;
 mod server_002_version_mismatch;
 mod server_003_high_cpu_usage;
@@ -25,6 +26,7 @@ mod server_017_jetstream_storage_pressure;
 mod server_018_high_gateway_rtt;
 mod server_019_jetstream_storage_vs_configured_limit;
 mod skew_001_settings_skew;
+pub(crate) mod steps;
 
 use crate::check::Check;
 

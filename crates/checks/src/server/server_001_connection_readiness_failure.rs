@@ -1,4 +1,4 @@
-//! `SERVER_001`: a server does not accept connections yet, or not any more.
+//! `SERVER_001`: a server is not ready for connections.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::Declared;
@@ -8,13 +8,14 @@ use super::health::{About, FAULTS, faults};
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, scan};
 use crate::report::Severity;
+use crate::server::steps::find_in_log;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_001",
     slug: "connection-readiness-failure",
-    title: "a server does not accept connections yet, or not any more",
+    title: "a server is not ready for connections",
     severity: Severity::Info,
     category: "Health",
     thresholds: &[&STARTING, &YOUNG],
@@ -24,7 +25,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static STARTING: Threshold =
-    Threshold::seconds("starting", 600, "a server that takes longer to start is a warning");
+    Threshold::seconds("starting", 600, "startup time after which it is a warning");
 
 struct ConnectionReadinessFailure;
 
@@ -44,16 +45,21 @@ impl RowCheck for ConnectionReadinessFailure {
         let age_ms = server.context().age_ms.unwrap_or_default();
         // One that leaves closes its port for clients first, and its routes last.
         let leaves = age_ms >= at.settings.millis(&YOUNG) && !fault.text.contains("route");
-        let (kind, what) = if leaves {
-            ("leaving", "about to leave")
+        let (kind, what, logged) = if leaves {
+            ("leaving", "shutting down", "Entering lame duck mode")
         } else {
-            ("starting", "not ready for clients")
+            ("starting", "not ready for connections", "Server is ready")
         };
         let is_long =
             lasts_ms.max(if leaves { 0 } else { age_ms }) >= at.settings.millis(&STARTING);
         let severity = if is_long { Severity::Warning } else { Severity::Info };
-        let step = Phrase::from("look in the log of ").subject().text(" for what it waits for");
-        let claim = Claim::new(Verb::BE, what, step);
+        let step = Phrase::from("check the health of ")
+            .subject()
+            .text(&format!(" again, and whether the log shows \"{logged}\""));
+        let claim = Claim::new(Verb::BE, what, step)
+            .run(Command::new("nats server report health --host={server}"))
+            .detail(Phrase::default().name(&fault.text))
+            .afterwards(find_in_log(logged));
         Bad::new(severity, claim, fault.text.as_str())
             .kind(kind)
             .detail("error", fault.text.as_str())

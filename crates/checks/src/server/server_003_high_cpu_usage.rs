@@ -1,4 +1,4 @@
-//! `SERVER_003`: a server needs nearly all of its processor time.
+//! `SERVER_003`: a server has high CPU usage.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
@@ -7,12 +7,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Counter, Judged, ON_SERVER_LOAD, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Unit, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_003",
     slug: "high-cpu-usage",
-    title: "a server needs nearly all of its processor time",
+    title: "a server has high CPU usage",
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&SHARE],
@@ -22,7 +23,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static SHARE: Threshold =
-    Threshold::percent("share", 90, "share of its processors from which on it is a finding");
+    Threshold::percent("share", 90, "share of the available cores at which it is reported");
 
 struct HighCpuUsage;
 
@@ -56,6 +57,8 @@ impl RowCheck for HighCpuUsage {
         let percent = cpu / processors.max(1) as f64;
         let lasts = past.open.0;
         let share = at.settings.count(&SHARE);
+        let usage = Reading::new("CPU", Unit::Percent, percent);
+        at.measure(server.subject(), usage.limit("threshold", share));
         if !past.open.reaches(percent, share) {
             // `gomaxprocs` may be as low as 1. Servers that predate the field are judged by their cores.
             if cpu >= share as f64 && !server.predates(server::PROCESSORS.declared()) {
@@ -64,10 +67,22 @@ impl RowCheck for HighCpuUsage {
             return Ok(Outcome::Ok);
         }
         let severity = if lasts { Severity::Warning } else { Severity::Info };
-        let step = Phrase::from("see who connects to ").subject().text(" and publishes most");
-        let claim = Claim::new(Verb::HAVE, "a high load", step)
-            .detail(format!("{percent:.0} % of its processors"));
-        let summary = format!("{cpu:.0} % of one core, of {processors} that it may use");
+        let step = Phrase::from("check which clients publish the most to ")
+            .subject()
+            .text(", and whether any keep reconnecting");
+        let cores = words::quantity(processors, "core", "cores");
+        let claim = Claim::new(Verb::HAVE, "high CPU usage", step)
+            .run(Command::new(
+                "nats server report connections --host={server} --sort=in-msgs --top=10",
+            ))
+            .detail(format!("{percent:.0} % of {cores} (threshold {share} %)"))
+            .afterwards(
+                Phrase::from("to find the cause, check the message and connection rates of ")
+                    .subject(),
+            );
+        let summary = format!(
+            "cpu is {cpu:.0} %, which is {percent:.0} % of the {cores} available to the server"
+        );
         let columns =
             [server::CPU.declared(), server::PROCESSORS.declared(), server::CORES.declared()];
         let bad = Bad::new(severity, claim, summary)

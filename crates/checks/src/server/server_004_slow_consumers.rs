@@ -1,24 +1,27 @@
-//! `SERVER_004`: a server cut off clients or links that read too slowly.
+//! `SERVER_004`: a server detected slow consumers.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::connection::closed;
 use nats_hindsight_model::rows::tables::{Server, server};
 use nats_hindsight_model::rows::{Cell, Column, Declared};
 
+use super::links::Links;
+
 use crate::check::Check;
 use crate::kit::{
     Bad, Counter, Ended, HOUR_MS, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen,
     Trouble, scan,
 };
-use crate::report::Severity;
+use crate::report::{Sentence, Severity, Subject};
+use crate::server::steps::{find_in_log, search_log};
 use crate::settings::Threshold;
-use crate::subjects::account;
-use crate::verdict::{Claim, Judging, Phrase, Suspicion, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Suspicion, Verb, millis_between};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_004",
     slug: "slow-consumers",
-    title: "a server cut off clients or links that read too slowly",
+    title: "a server detected slow consumers",
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&NEW, &PER_HOUR],
@@ -27,12 +30,19 @@ pub(super) static CHECK: Check = Check {
     ..ON_SERVER_LOAD
 };
 
-static NEW: Threshold = Threshold::count("new", 1, "new events that make a finding");
+static NEW: Threshold =
+    Threshold::count("new", 1, "number of new slow consumers at which it is reported");
 
 /// A single reply mentions this many slow consumers, unless that is less than one per day of uptime.
 const MANY: u64 = 10;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
+
+const LINKS: [Column<Server, u64>; 3] =
+    [server::SLOW_ROUTES, server::SLOW_GATEWAYS, server::SLOW_LEAFS];
+
+/// What the server logs for each of them.
+const LOGGED: &str = "Slow Consumer Detected";
 
 struct SlowConsumers;
 
@@ -67,13 +77,13 @@ impl RowCheck for SlowConsumers {
 
     fn judge(server: &Seen<'_, Server>, past: &mut Slow, at: &Judging<'_>) -> Judged {
         let start = server.get(server::START)?;
-        let links = [server::SLOW_ROUTES, server::SLOW_GATEWAYS, server::SLOW_LEAFS];
         // Servers before 2.10 and the text of the `nats` tool have only the total.
         let is_split =
             matches!(server.row()?.cell(server::SLOW_CLIENTS.declared()), Cell::Unsigned(_));
-        let links = server.sum(&links).ok();
+        let links = server.sum(&LINKS).ok();
         let new_links = links.map(|links| past.links.growth(links, start));
         let count = server.get(server::SLOW_CONSUMERS)?;
+        server.measure_growth(("new slow consumers", count), past.all, 0, at);
         let trouble = past.all.trouble(count, start, at.settings.count(&NEW), at);
         let lasts = std::mem::replace(&mut past.had_links, matches!(new_links, Some(Ok(1..))));
         let (ended, before) = (server.ended("Slow Consumer", at), std::mem::take(&mut past.who));
@@ -83,8 +93,8 @@ impl RowCheck for SlowConsumers {
         let Some(trouble) = trouble? else { return Ok(Outcome::Ok) };
         let bad = match new_links.and_then(Result::ok).or(links) {
             Some(1..) => of_links(server, trouble, lasts),
-            _ if is_split || who.number() > 0 => of_clients(trouble, &who),
-            _ => of_any(trouble),
+            _ if is_split || who.number() > 0 => of_clients(server, trouble, &who),
+            _ => of_any(server, trouble),
         };
         past.who = who;
         trouble.count_in(bad).into()
@@ -96,19 +106,25 @@ fn since_start(count: u64, start: Timestamp, at: &Judging<'_>) -> Option<Suspici
     let uptime_ms = millis_between(start, at.context.time);
     let days = u64::try_from(uptime_ms / DAY_MS).unwrap_or(0);
     let is_notable = uptime_ms < HOUR_MS || count >= MANY.max(days);
-    let what = if count == 1 { "slow consumer" } else { "slow consumers" };
+    let what =
+        format!("{} since startup", words::quantity(count, "slow consumer", "slow consumers"));
     let proof = "save `/varz` twice, a few minutes apart, to see whether `slow_consumers` grows; \
                  `/connz?state=closed` shows which clients were disconnected";
     (at.context.previous.is_none() && is_notable)
-        .then(|| Suspicion::new(Verb::HAVE, format!("had {count} {what} since startup"), proof))
+        .then(|| Suspicion::new(Verb::event("counted"), what, proof))
 }
 
 /// Neither the counters nor the closed connections show whether these were clients or links.
-fn of_any(trouble: Trouble) -> Bad {
-    let step = Phrase::from("look in the log of ").subject().text(" for Slow Consumer");
-    let claim = Claim::new(Verb::HAVE, "slow consumers", step).detail(trouble.in_words());
-    let summary =
-        "clients or links to other servers read too slowly; the input does not show which";
+fn of_any(server: &Seen<'_, Server>, trouble: Trouble) -> Bad {
+    let counted = trouble.counted("slow consumer", "slow consumers");
+    let claim = Claim::new(Verb::event("detected"), counted.as_str(), search_log(LOGGED))
+        .at_that_time()
+        .run(closed_connections())
+        .together("slow consumers")
+        .explained_by("CONN_002", Subject::clone(server.subject()));
+    let summary = format!(
+        "the server detected {counted}; the input does not show whether on client connections, routes, gateways or leaf nodes"
+    );
     let columns = vec![server::SLOW_CONSUMERS.declared()];
     Bad::new(Severity::Warning, claim, summary).kind("unspecified").columns(columns)
 }
@@ -116,30 +132,48 @@ fn of_any(trouble: Trouble) -> Bad {
 /// Links stay up if anything was written. Everything behind them waited.
 fn of_links(server: &Seen<'_, Server>, trouble: Trouble, lasts: bool) -> Bad {
     let severity = if lasts { Severity::Critical } else { Severity::Warning };
-    let claim = server.trouble_with_links("slow links to other servers", trouble.in_words());
-    let summary =
-        "a connection to another server took no data for too long; all accounts behind it waited";
-    let columns = [server::SLOW_ROUTES, server::SLOW_GATEWAYS, server::SLOW_LEAFS];
-    let columns = columns.map(Column::declared).to_vec();
-    Bad::new(severity, claim, summary).kind("links").columns(columns)
+    let links = Links::of(server, LINKS);
+    let connections = format!("{} connections", links.kind());
+    let counted = trouble.counted("slow consumer event", "slow consumer events");
+    let claim = links
+        .claim(Verb::HAVE, format!("slow consumers on its {connections}"))
+        .then(search_log(LOGGED))
+        .at_that_time()
+        .detail(counted.as_str())
+        .afterwards(find_in_log(LOGGED));
+    let summary = format!(
+        "the server counted {counted}; slow {connections} delay all accounts that use them"
+    );
+    Bad::new(severity, claim, summary).kind("links").columns(LINKS.map(Column::declared).to_vec())
 }
 
-fn of_clients(trouble: Trouble, who: &Ended) -> Bad {
-    let names = who.names();
-    let step = if names.is_empty() {
-        Phrase::from("look in the log of ").subject().text(" for Slow Consumer")
+fn of_clients(server: &Seen<'_, Server>, trouble: Trouble, who: &Ended) -> Bad {
+    let (names, counted) = (who.names(), trouble.counted("slow consumer", "slow consumers"));
+    let disconnected = |step| Claim::new(Verb::event("disconnected"), counted.as_str(), step);
+    let claim = if names.is_empty() {
+        disconnected(search_log(LOGGED)).at_that_time()
     } else {
-        Phrase::from("find out why ").names(&names).text(" read so slowly")
+        let clients =
+            Sentence::from(if names.len() == 1 { "client " } else { "clients " }).names(&names, 3);
+        let step = Phrase::from("find out why ")
+            .sentence(&clients)
+            .text(" could not keep up with the message rate");
+        disconnected(step).detail(Phrase::default().sentence(&clients))
     };
-    let claim = Claim::new(Verb::HAVE, "slow clients", step).detail(trouble.in_words());
-    let summary = "clients read too slowly, were cut off, and lost what they had not read";
+    let claim = claim
+        .run(closed_connections())
+        .then("move slow work out of the message handler, or spread the load over a queue group")
+        .together("slow consumers")
+        .explained_by("CONN_002", Subject::clone(server.subject()));
+    let summary = format!("the server disconnected {counted} and dropped the pending messages");
     let columns = vec![server::SLOW_CONSUMERS.declared(), server::SLOW_CLIENTS.declared()];
-    // `ACCOUNTS_002` tells of the accounts, if all of them are known.
-    let accounts = who.accounts();
-    let known = accounts.iter().filter(|_| !accounts.contains(""));
-    let claim = claim.explained_by_any("ACCOUNTS_002", known.map(account));
     Bad::new(Severity::Warning, claim, summary)
         .kind("clients")
         .columns(columns)
         .detail("who", who.details())
+}
+
+fn closed_connections() -> Command {
+    Command::new("nats server report connections --host={server} --state=closed")
+        .flag("--closed-reason", "Slow Consumer")
 }

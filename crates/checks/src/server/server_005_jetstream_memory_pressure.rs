@@ -1,18 +1,18 @@
-//! `SERVER_005`: a server has little room left for memory streams.
+//! `SERVER_005`: JetStream memory storage is filling up.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_005",
     slug: "jetstream-memory-pressure",
-    title: "a server has little room left for memory streams",
+    title: "JetStream memory storage is filling up",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE],
@@ -22,7 +22,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static SHARE: Threshold =
-    Threshold::percent("share", 90, "share of the limit from which on it is a finding");
+    Threshold::percent("share", 90, "share of max_memory_store at which it is reported");
 
 struct JetstreamMemoryPressure;
 
@@ -38,14 +38,22 @@ impl RowCheck for JetstreamMemoryPressure {
 
     fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
         let level = Level::of_jetstream(server, server::JS_MEMORY, server::JS_MAX_MEMORY)?;
-        level.judge(&SHARE, open, at, |level| {
-            let step = Phrase::from("raise max_mem of ")
+        let memory = (|used| Reading::bytes("memory storage", used), "max_memory_store");
+        level.measured(server.subject(), memory, at).judge(&SHARE, open, at, |level| {
+            let step = Phrase::from("limit the largest memory streams on ")
                 .subject()
-                .text(", or set limits on its memory streams");
-            let claim = Claim::new(Verb::HAVE, "little room for memory streams", step)
-                .detail(format!("{} % used", level.percent()))
-                .explained_by("JETSTREAM_007", Subject::clone(server.subject()));
-            Bad::new(Severity::Warning, claim, level.in_words("bytes"))
+                .text(", or raise max_memory_store, which needs a restart");
+            let used =
+                format!("{} % of max_memory_store ({})", level.percent(), level.of_limit("bytes"));
+            let claim = Claim::new(Verb::BE, "low on JetStream memory storage", step)
+                .run(Command::new("nats server report jetstream --host={server}"))
+                .detail(used.as_str())
+                .afterwards(
+                    Phrase::from("to find the cause, check which memory streams grew on ")
+                        .subject(),
+                )
+                .same_as("JETSTREAM_007");
+            Bad::new(Severity::Warning, claim, format!("memory streams use {used}"))
         })
     }
 }

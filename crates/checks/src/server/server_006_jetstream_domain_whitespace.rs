@@ -1,18 +1,18 @@
-//! `SERVER_006`: a JetStream domain has a blank in its name.
+//! `SERVER_006`: a JetStream domain name contains whitespace.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
-use crate::blanks::has_blank;
+use crate::blanks::{blank_in, has_blank};
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_006",
     slug: "jetstream-domain-whitespace",
-    title: "a JetStream domain has a blank in its name",
+    title: "a JetStream domain name contains whitespace",
     severity: Severity::Warning,
     category: "Consistency",
     scan: scan::<JetstreamDomainWhitespace>(),
@@ -37,9 +37,21 @@ impl RowCheck for JetstreamDomainWhitespace {
         if !has_blank(&domain) {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("rename the JetStream domain of ").subject();
-        let claim = Claim::new(Verb::HAVE, "a blank in its domain", step)
-            .detail(Phrase::default().name(&domain));
-        Bad::new(Severity::Warning, claim, "no subject can contain this domain").into()
+        let step = Phrase::from("rename the JetStream domain of ")
+            .subject()
+            .text(", which needs a restart");
+        let blank = blank_in(&domain);
+        let claim = Claim::new(Verb::HAVE, format!("{blank} in its JetStream domain"), step)
+            .run(Command::new("nats server request jetstream --name={server}"))
+            .detail(Phrase::from("\"").name(&domain).text("\""))
+            .afterwards(
+                Phrase::from("to find the cause, check the JetStream configuration that ")
+                    .subject()
+                    .text(" had"),
+            );
+        let summary = format!(
+            "the JetStream domain \"{domain}\" contains {blank}, which is not valid in a subject"
+        );
+        Bad::new(Severity::Warning, claim, summary).into()
     }
 }

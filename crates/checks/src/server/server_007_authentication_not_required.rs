@@ -1,4 +1,4 @@
-//! `SERVER_007`: anybody can connect to a server.
+//! `SERVER_007`: a server does not require authentication.
 
 mod logins;
 
@@ -11,12 +11,13 @@ use self::logins::{GLOBAL, Proof};
 use crate::check::Check;
 use crate::kit::{Bad, Hidden, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::server::steps::with_reload;
+use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_007",
     slug: "authentication-not-required",
-    title: "anybody can connect to a server",
+    title: "a server does not require authentication",
     severity: Severity::Critical,
     category: "Health",
     scan: scan::<AuthenticationNotRequired>(),
@@ -65,8 +66,8 @@ impl RowCheck for AuthenticationNotRequired {
             return Ok(Outcome::Ok);
         }
         if !server.get(server::AUTH_REQUIRED)? {
-            let step = Phrase::from("configure users or accounts on ").subject();
-            return open_to_all(server, Claim::new(Verb::BE, OPEN, step))?.into();
+            let claim = anonymous_clients(server).detail("auth_required is false");
+            return open_to_all(server, claim)?.into();
         }
         if !has_only_a_system_account(server)? {
             return Ok(Outcome::Ok);
@@ -79,19 +80,23 @@ impl RowCheck for AuthenticationNotRequired {
         if proof == Proof::LoginRequired {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("give the clients of ")
-            .subject()
-            .text(" credentials, then add their users in an `authorization` block or an account");
-        let claim = Claim::new(Verb::BE, OPEN, step)
-            .detail("only the system account has a login")
+        let claim = anonymous_clients(server)
+            .detail("credentials are configured for the system account only")
             .concluded(
-                "a client connected as the user that a server generates for anonymous clients",
+                "a client connected as the user that the server generates for anonymous clients",
             );
         open_to_all(server, claim)?.kind("only_system_account").facts(facts).into()
     }
 }
 
-const OPEN: &str = "open to everybody";
+fn anonymous_clients(server: &Seen<'_, Server>) -> Claim {
+    let step = Phrase::from("list the clients of ").subject().text(" and give them credentials");
+    let claim = Claim::new(Verb::DO_NOT, "require authentication", step)
+        .run(Command::new("nats server report connections --host={server}"))
+        .afterwards(Phrase::from("to find the cause, check the authorization settings that ").subject().text(" had"))
+        .then("add their users to an authorization block and reload, which disconnects all clients without credentials");
+    with_reload(claim, &server.context().id)
+}
 
 /// Whether the server may have generated a user for anonymous clients. It reports `auth_required` all the same.
 fn has_only_a_system_account(server: &Seen<'_, Server>) -> Result<bool, Hidden> {
@@ -110,6 +115,8 @@ fn open_to_all(server: &Seen<'_, Server>, claim: Claim) -> Result<Bad, Hidden> {
     let is_local = host == "localhost"
         || host.parse().is_ok_and(|address: std::net::IpAddr| address.is_loopback());
     let severity = if is_local { Severity::Warning } else { Severity::Critical };
-    let summary = format!("clients on {host} need neither a login nor a certificate");
+    let summary = format!(
+        "the server listens on {host} and accepts clients without credentials or a client certificate"
+    );
     Ok(Bad::new(severity, claim, summary).columns(SETTINGS.to_vec()))
 }

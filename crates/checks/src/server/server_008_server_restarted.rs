@@ -1,5 +1,6 @@
-//! `SERVER_008`: a server was started again.
+//! `SERVER_008`: a server restarted.
 
+mod claim;
 mod kinds;
 
 use jiff::Timestamp;
@@ -10,14 +11,14 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{Bad, Hidden, Judged, ON_SERVER_LOAD, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb, millis_between};
+use crate::verdict::{Judging, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_008",
     slug: "server-restarted",
-    title: "a server was started again",
+    title: "a server restarted",
     severity: Severity::Warning,
     category: "Change",
     thresholds: &[&LOOP, &ROLLING],
@@ -26,16 +27,13 @@ pub(super) static CHECK: Check = Check {
     ..ON_SERVER_LOAD
 };
 
-static LOOP: Threshold = Threshold::seconds(
-    "loop",
-    3600,
-    "a server that is started again three times within this time is in a loop",
-);
+static LOOP: Threshold =
+    Threshold::seconds("loop", 3600, "three restarts within this time are a restart loop");
 
 static ROLLING: Threshold = Threshold::seconds(
     "rolling",
     3600,
-    "if half of a cluster is started again within this time, somebody restarts it",
+    "restarts of half of a cluster within this time are a rolling restart",
 );
 
 /// A time to the second.
@@ -99,19 +97,18 @@ impl RowCheck for ServerRestarted {
             return Ok(Outcome::Ok);
         }
         runs.count(at);
-        let Some((kind, severity, detail)) = runs.kind(server, (since, &before), &now, at) else {
+        let Some((kind, severity)) = runs.kind(server, (since, &before), &now, at) else {
             return Ok(Outcome::Ok);
         };
         // HINT_001 tells of a server that was away, and of its return.
         if !was_there && kind != "loop" {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("look at the end of the earlier log of ").subject();
-        let claim = Claim::new(Verb::HAVE, "restarted", step)
-            .detail(detail)
-            .explained_by("HINT_007", Subject::clone(server.subject()));
+        let claim = claim::restarted(server, kind, now.start, &runs.restarts, at);
         let [now, earlier] = [now.start, before.start].map(|start| start.strftime(SECONDS));
-        let summary = format!("it runs since {now}, before since {earlier}");
+        let summary = format!(
+            "the server restarted at {now} UTC; the previous process had been running since {earlier} UTC"
+        );
         before.last_seen(Bad::new(severity, claim, summary).kind(kind)).into()
     }
 }

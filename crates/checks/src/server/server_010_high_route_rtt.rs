@@ -1,4 +1,4 @@
-//! `SERVER_010`: servers of one cluster are far from each other.
+//! `SERVER_010`: routes in a cluster have a high RTT.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -10,17 +10,19 @@ use nats_hindsight_model::rows::tables::link::route;
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
+use super::links::rtt_reading;
+
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Link, Mesh, ON_ROUTES, Outcome, Pair, RouteCheck, scan_routes};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Suspicion, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Suspicion, Verb};
 use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_010",
     slug: "high-route-rtt",
-    title: "servers of one cluster are far from each other",
+    title: "routes in a cluster have a high RTT",
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&RTT],
@@ -29,11 +31,7 @@ pub(super) static CHECK: Check = Check {
     ..ON_ROUTES
 };
 
-static RTT: Threshold = Threshold::millis(
-    "rtt",
-    20,
-    "a round trip between two servers of a cluster is long from here on",
-);
+static RTT: Threshold = Threshold::millis("rtt", 20, "route RTT at which it is reported");
 
 struct HighRouteRtt;
 
@@ -68,8 +66,17 @@ impl RouteCheck for HighRouteRtt {
         });
         let mut far: Vec<Way<'_>> = shortest.filter(|(_, rtt, _)| *rtt >= long).collect();
         far.sort_by_key(|(_, rtt, _)| Reverse(*rtt));
+        let below = || {
+            mesh.own_routes()
+                .filter_map(|link| link.rtt(route::RTT))
+                .filter(|rtt| *rtt < long)
+                .max()
+        };
+        if let Some(rtt) = far.first().map(|(_, rtt, _)| *rtt).or_else(below) {
+            at.measure(&mesh.subject(), rtt_reading("route RTT", rtt, long));
+        }
         if let Some(farthest) = far.first() {
-            return bad(farthest, &far, mesh).into();
+            return bad(farthest, &far, mesh, long).into();
         }
         if mesh.is_alone() {
             return Ok(Outcome::NotApplicable);
@@ -102,24 +109,33 @@ impl RouteCheck for HighRouteRtt {
     }
 }
 
-fn bad((first, longest, _): &Way<'_>, far: &[Way<'_>], mesh: &Mesh<'_>) -> Bad {
+fn bad((first, longest, _): &Way<'_>, far: &[Way<'_>], mesh: &Mesh<'_>, long: Duration) -> Bad {
     let (name, longest) = (|id: &SmolStr| mesh.name(id), longest.as_millis());
     let in_all = first.iter().find(|id| far.len() > 1 && far.iter().all(|way| way.0.contains(id)));
     let ends: BTreeSet<SmolStr> = far.iter().flat_map(|way| &way.0).map(name).collect();
-    let named: Vec<SmolStr> =
-        in_all.map_or_else(|| ends.iter().cloned().collect(), |id| vec![name(id)]);
+    let mut pair = first.each_ref().map(name);
+    pair.sort();
     let step = match in_all {
-        Some(_) => Phrase::from("check the load and the place of ").names(&named),
-        None => Phrase::from("make each site a cluster, joined by gateways"),
+        Some(id) => Phrase::from("check the CPU usage and the network of ")
+            .name(&name(id))
+            .text(", which is on all slow routes"),
+        None => Phrase::from("check the network between ").names(&pair),
     };
-    let claim = Claim::new(Verb::HAVE, "servers far from each other", step)
-        .detail(Phrase::from(format!("{longest} ms, ")).names(&named))
+    let threshold = format!(" (threshold {} ms)", long.as_millis());
+    let claim = Claim::new(Verb::HAVE, "a high route RTT", step)
+        .run(Command::new("nats server report routes").flag("--host", &name(in_all.unwrap_or(&first[0]))))
+        .then("if the cluster spans regions, run one cluster per region and connect them with gateways")
+        .detail(Phrase::from(format!("{longest} ms between ")).names(&pair).text(&threshold))
+        .afterwards(Phrase::from("to find the cause, check the network latency between ").names(&pair))
         .explained_by_any("SERVER_003", in_all.and_then(|id| mesh.seat(id)));
     let listed = || far.iter().take(LISTED);
     let pairs = listed().map(|(pair, rtt, _)| {
         json!({ "servers": pair.each_ref().map(name), "rtt_ms": u64::try_from(rtt.as_millis()).ok() })
     });
-    let summary = format!("a message between two servers and back needs up to {longest} ms");
+    let summary = format!(
+        "the route RTT is up to {longest} ms{threshold}, between {}",
+        words::count(far.len(), "pair of servers", "pairs of servers")
+    );
     Bad::new(Severity::Warning, claim, summary)
         .detail("pairs", pairs.collect::<Value>())
         .detail("number", far.len())

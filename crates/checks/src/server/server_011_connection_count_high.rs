@@ -1,4 +1,4 @@
-//! `SERVER_011`: a server accepts few more connections.
+//! `SERVER_011`: a server is near or at max_connections.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::connection::closed;
@@ -8,13 +8,15 @@ use nats_hindsight_model::version;
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVERS, Open, RowCheck, Seen, scan};
 use crate::report::Severity;
+use crate::server::steps::{find_in_log, with_reload};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_011",
     slug: "connection-count-high",
-    title: "a server accepts few more connections",
+    title: "a server is near or at max_connections",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE],
@@ -24,11 +26,13 @@ pub(super) static CHECK: Check = Check {
 };
 
 static SHARE: Threshold =
-    Threshold::percent("share", 80, "share of the limit from which on it is a finding");
+    Threshold::percent("share", 80, "share of max_connections at which it is reported");
 
 /// Since then `max_connections: 0` and `-1` mean that nobody may connect. Before they meant the default and
 /// no limit. VARZ shows -1 for both.
 const NOBODY_SINCE: (u64, u64, u64) = (2, 12, 5);
+
+const REJECT: Verb = Verb::state("rejects", "reject", "rejected");
 
 struct ConnectionCountHigh;
 
@@ -50,32 +54,46 @@ impl RowCheck for ConnectionCountHigh {
         let (used, most) = (server.get(server::CONNECTIONS)?, server.get(server::MAX_CONNECTIONS)?);
         let version = server.context().version.as_deref().unwrap_or_default();
         if most < 0 && version::generation(&[NOBODY_SINCE], version).is_some() {
-            return closed_to_all().into();
+            return closed_to_all(server).into();
         }
         let refused = server.ended("Maximum Connections Exceeded", at).number();
-        Level::of(used, most).judge(&SHARE, open, at, |level| {
-            let step = Phrase::from("find the program with most connections to ")
-                .subject()
-                .text(", or raise max_connections");
-            let claim = Claim::new(Verb::HAVE, "few connections left", step.clone())
-                .detail(format!("{} % used", level.percent()));
-            let bad = Bad::new(Severity::Warning, claim, level.in_words("connections"));
+        let connections = (|used| Reading::count("connections", used), "max_connections");
+        let level = Level::of(used, most).measured(server.subject(), connections, at);
+        level.judge(&SHARE, open, at, |level| {
+            let used = format!("{} ({} %)", level.of_limit("connections"), level.percent());
             if refused == 0 {
-                return bad.kind("near");
+                let claim =
+                    too_many(server, Verb::BE, "near max_connections").detail(used.as_str());
+                let summary = format!("the server has {used} that max_connections allows");
+                return Bad::new(Severity::Warning, claim, summary).kind("near");
             }
-            let claim = Claim::new(Verb::HAVE, "no connections left", step)
-                .detail(format!("{refused} refused"));
-            let summary =
-                format!("{}; further clients were refused", level.in_words("connections"));
+            let rejected = format!("{used}, {} rejected", words::number(refused));
+            let claim =
+                too_many(server, REJECT, "clients at max_connections").detail(rejected.as_str());
+            let summary = format!(
+                "the server reached max_connections: {rejected} with Maximum Connections Exceeded"
+            );
             Bad::new(Severity::Critical, claim, summary).kind("refuses").detail("refused", refused)
         })
     }
 }
 
-fn closed_to_all() -> Bad {
-    let step = Phrase::from("remove max_connections from the configuration of ").subject();
-    let claim =
-        Claim::new(Verb::BE, "closed to all clients", step).detail("max_connections is 0 or -1");
-    let summary = "max_connections of 0 or -1 means nobody since 2.12.5; before, it was the default or no limit";
-    Bad::new(Severity::Warning, claim, summary).kind("nobody")
+fn too_many(server: &Seen<'_, Server>, verb: Verb, what: &str) -> Claim {
+    let step = Phrase::from("check whether an application leaks connections to ").subject();
+    let claim = Claim::new(verb, what, step)
+        .run(Command::new("nats server report connections --host={server}"))
+        .afterwards(Phrase::from("to find the cause, check which applications opened connections to ").subject())
+        .then("if all are needed, raise max_connections and reload, which also applies any other edits to the configuration");
+    with_reload(claim, &server.context().id)
+}
+
+fn closed_to_all(server: &Seen<'_, Server>) -> Bad {
+    let step = Phrase::from("check max_connections in the configuration of ").subject();
+    let claim = Claim::new(REJECT, "all clients", step)
+        .run(Command::new("nats server request variables --name={server}"))
+        .detail("max_connections is 0 or -1")
+        .afterwards(find_in_log("maximum connections exceeded"))
+        .then("unless that is intended, remove the setting and reload, which also applies any other edits to the configuration");
+    let summary = "since 2.12.5, a max_connections of 0 or -1 rejects all clients; in earlier versions it meant the default or no limit";
+    Bad::new(Severity::Warning, with_reload(claim, &server.context().id), summary).kind("nobody")
 }

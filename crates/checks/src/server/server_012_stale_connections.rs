@@ -1,20 +1,23 @@
-//! `SERVER_012`: connections fell silent and were closed.
+//! `SERVER_012`: a server closed stale connections.
 
 use nats_hindsight_model::rows::tables::{Server, server};
 use nats_hindsight_model::rows::{Column, Declared};
+
+use super::links::Links;
 
 use crate::check::Check;
 use crate::kit::{
     Bad, Counter, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, Trouble, scan,
 };
 use crate::report::Severity;
+use crate::server::steps::search_log;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_012",
     slug: "stale-connections",
-    title: "connections fell silent and were closed",
+    title: "a server closed stale connections",
     severity: Severity::Warning,
     category: "Errors",
     thresholds: &[&NEW, &SHARE, &PER_HOUR],
@@ -23,15 +26,23 @@ pub(super) static CHECK: Check = Check {
     ..ON_SERVER_LOAD
 };
 
-static NEW: Threshold = Threshold::count("new", 10, "fewer new events of clients are no finding");
+static NEW: Threshold =
+    Threshold::count("new", 10, "minimum number of new stale client connections");
 
 static SHARE: Threshold =
-    Threshold::percent("share", 1, "a smaller share of the clients is no finding");
+    Threshold::percent("share", 1, "minimum share of the client connections that went stale");
+
+const LINKS: [Column<Server, u64>; 3] =
+    [server::STALE_ROUTES, server::STALE_GATEWAYS, server::STALE_LEAFS];
+
+/// The reason with which the server closes them.
+const REASON: &str = "Stale Connection";
 
 struct StaleConnections;
 
 #[derive(Default, PartialEq, Eq)]
 struct Stale {
+    all: Counter,
     links: Counter,
     clients: Counter,
 }
@@ -51,12 +62,14 @@ impl RowCheck for StaleConnections {
     const OR_STATSZ: bool = true;
 
     fn judge(server: &Seen<'_, Server>, past: &mut Stale, at: &Judging<'_>) -> Judged {
-        if server.since_2_12(server::STALE_CONNECTIONS)?.is_none() {
+        let Some(count) = server.since_2_12(server::STALE_CONNECTIONS)? else {
             return Ok(Outcome::NotApplicable);
-        }
+        };
         let start = server.get(server::START)?;
-        let links = [server::STALE_ROUTES, server::STALE_GATEWAYS, server::STALE_LEAFS];
-        let links = past.links.trouble(server.sum(&links)?, start, 1, at);
+        if let Ok(new) = past.all.growth(count, start) {
+            at.measure(server.subject(), Reading::count("new stale connections", new));
+        }
+        let links = past.links.trouble(server.sum(&LINKS)?, start, 1, at);
         let few = server.get(server::CONNECTIONS)?.saturating_mul(at.settings.count(&SHARE)) / 100;
         let least = at.settings.count(&NEW).max(few);
         let clients = past.clients.trouble(server.get(server::STALE_CLIENTS)?, start, least, at);
@@ -72,19 +85,34 @@ impl RowCheck for StaleConnections {
 
 /// A server hung, or something on the way swallows packets.
 fn of_links(server: &Seen<'_, Server>, trouble: Trouble) -> Bad {
-    let claim = server.trouble_with_links("links that fell silent", trouble.in_words());
-    let summary = "another server did not answer pings, so the connection to it was closed";
-    let columns = [server::STALE_ROUTES, server::STALE_GATEWAYS, server::STALE_LEAFS];
-    let columns = columns.map(Column::declared).to_vec();
+    let links = Links::of(server, LINKS);
+    let one = format!("stale {} connection", links.kind());
+    let many = format!("{one}s");
+    let counted = trouble.counted(&one, &many);
+    let claim = links
+        .claim(Verb::event("closed"), counted.as_str())
+        .then(search_log(REASON))
+        .at_that_time()
+        .together(many);
+    let summary =
+        format!("the server closed {counted} because the other end stopped answering pings");
+    let columns = LINKS.map(Column::declared).to_vec();
     trouble.count_in(Bad::new(Severity::Warning, claim, summary).kind("links").columns(columns))
 }
 
 fn of_clients(trouble: Trouble) -> Bad {
-    let step = Phrase::from("look for a firewall or a load balancer between ")
+    let step = Phrase::from("check whether a firewall or load balancer in front of ")
         .subject()
-        .text(" and its clients that drops idle connections");
-    let claim = Claim::new(Verb::HAVE, "clients that fell silent", step).detail(trouble.in_words());
-    let summary = "clients did not answer pings, so their connections were closed";
+        .text(" drops idle connections");
+    let counted = trouble.counted("stale client connection", "stale client connections");
+    let claim = Claim::new(Verb::event("closed"), counted.as_str(), step)
+        .run(
+            Command::new("nats server report connections --host={server} --state=closed")
+                .flag("--closed-reason", REASON),
+        )
+        .together("stale client connections");
+    let summary =
+        format!("the server closed {counted} because the clients stopped answering pings");
     let columns = vec![server::STALE_CLIENTS.declared(), server::CONNECTIONS.declared()];
     trouble.count_in(Bad::new(Severity::Warning, claim, summary).kind("clients").columns(columns))
 }

@@ -1,4 +1,4 @@
-//! `SERVER_013`: a server held producers back because clients read too slowly.
+//! `SERVER_013`: a server stalled publishers because of a slow subscriber.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -11,14 +11,15 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{Bad, Counter, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::{Sentence, Severity, Subject};
+use crate::server::steps::find_in_log;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_013",
     slug: "stalled-clients",
-    title: "a server held producers back because clients read too slowly",
+    title: "a server stalled publishers because of a slow subscriber",
     severity: Severity::Info,
     category: "Performance",
     thresholds: &[&NEW, &PER_HOUR],
@@ -27,7 +28,7 @@ pub(super) static CHECK: Check = Check {
     ..ON_SERVER_LOAD
 };
 
-static NEW: Threshold = Threshold::count("new", 10, "new events that make a finding");
+static NEW: Threshold = Threshold::count("new", 10, "number of new stalls at which it is reported");
 
 /// Most names in the details of a finding.
 const SHOWN: usize = 50;
@@ -50,18 +51,33 @@ impl RowCheck for StalledClients {
             return Ok(Outcome::NotApplicable);
         };
         let start = server.get(server::START)?;
-        let trouble = past.trouble(count, start, at.settings.count(&NEW), at)?;
+        let least = at.settings.count(&NEW);
+        server.measure_growth(("new stalls", count), *past, least, at);
+        let trouble = past.trouble(count, start, least, at)?;
         let Some(trouble) = trouble else { return Ok(Outcome::Ok) };
         let readers = readers(server);
-        let step = if readers.is_empty() {
-            Phrase::from("find the clients of ").subject().text(" with most pending bytes")
+        let stalls = trouble.counted("stall", "stalls");
+        let (step, detail) = if readers.is_empty() {
+            let step = Phrase::from("find the clients with the most pending bytes on ").subject();
+            (step, Phrase::from(stalls.as_str()))
         } else {
-            Phrase::from("find out why ").names(&readers).text(" read so slowly")
+            let clients = Sentence::from(if readers.len() == 1 { "client " } else { "clients " })
+                .names(&readers, 3);
+            let step = Phrase::from("find out why ")
+                .sentence(&clients)
+                .text(" cannot keep up with the message rate");
+            (step, Phrase::from(format!("{stalls}, waiting for ")).sentence(&clients))
         };
-        let claim = Claim::new(Verb::HAVE, "producers that had to wait", step)
-            .detail(trouble.in_words())
-            .explained_by("SERVER_004", Subject::clone(server.subject()));
-        let summary = "producers were held back for a moment, because a client reads too slowly";
+        let claim = Claim::new(Verb::state("stalls", "stall", "stalled"), "its publishers", step)
+            .run(Command::new(
+                "nats server request connections --name={server} --sort=pending --limit=10",
+            ))
+            .detail(detail)
+            .afterwards(find_in_log("Producer was stalled"))
+            .explained_by("CONN_002", Subject::clone(server.subject()));
+        let summary = format!(
+            "the server paused publishers because a subscriber had too many bytes pending: {stalls}"
+        );
         let readers: Vec<&str> = readers.iter().map(SmolStr::as_str).collect();
         trouble.count_in(Bad::new(Severity::Info, claim, summary).detail("readers", readers)).into()
     }

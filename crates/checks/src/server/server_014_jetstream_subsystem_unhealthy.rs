@@ -1,4 +1,4 @@
-//! `SERVER_014`: the JetStream of a server does not work.
+//! `SERVER_014`: JetStream is unhealthy on a server.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Health;
@@ -7,12 +7,13 @@ use super::health::{About, FAULTS, faults};
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, neighbours, scan};
 use crate::report::{Severity, Subject};
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::server::steps::{find_in_log, search_log};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_014",
     slug: "jetstream-subsystem-unhealthy",
-    title: "the JetStream of a server does not work",
+    title: "JetStream is unhealthy on a server",
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&YOUNG],
@@ -23,16 +24,62 @@ pub(super) static CHECK: Check = Check {
 
 struct JetstreamSubsystemUnhealthy;
 
-/// What a text of the server means: a part of it, a word for it, what to say of the server, and whether an
-/// election or a start explains it. The first one that fits counts.
-const KINDS: [(&str, &str, &str, bool); 7] = [
-    ("write error", "write_error", "a disk that JetStream cannot write to", false),
-    ("apply error", "apply_error", "JetStream with a damaged state", false),
-    ("not enabled", "off", "JetStream switched off", false),
-    ("recovering", "recovering", "JetStream that still starts", true),
-    ("not established", "no_leader", "JetStream without a meta leader", true),
-    ("not current", "behind", "JetStream behind its meta leader", true),
-    ("", "other", "JetStream that does not work", false),
+/// What an error of the health check means.
+struct Kind {
+    /// A part of its text.
+    part: &'static str,
+    name: &'static str,
+    says: (Verb, &'static str),
+    /// Whether an election or a start explains it.
+    may_pass: bool,
+}
+
+const CANNOT: Verb = Verb::state("cannot", "cannot", "could not");
+
+/// The first one that fits counts.
+const KINDS: [Kind; 7] = [
+    Kind {
+        part: "write error",
+        name: "write_error",
+        says: (CANNOT, "write to its JetStream store"),
+        may_pass: false,
+    },
+    Kind {
+        part: "apply error",
+        name: "apply_error",
+        says: (CANNOT, "apply the JetStream meta log"),
+        may_pass: false,
+    },
+    Kind {
+        part: "not enabled",
+        name: "off",
+        says: (Verb::HAVE, "JetStream disabled"),
+        may_pass: false,
+    },
+    Kind {
+        part: "recovering",
+        name: "recovering",
+        says: (Verb::BE, "still recovering JetStream"),
+        may_pass: true,
+    },
+    Kind {
+        part: "not established",
+        name: "no_leader",
+        says: (Verb::state("sees", "see", "saw"), "no meta leader"),
+        may_pass: true,
+    },
+    Kind {
+        part: "not current",
+        name: "behind",
+        says: (Verb::BE, "not current with the meta leader"),
+        may_pass: true,
+    },
+    Kind {
+        part: "",
+        name: "other",
+        says: (Verb::state("fails", "fail", "failed"), "the JetStream health check"),
+        may_pass: false,
+    },
 ];
 
 impl RowCheck for JetstreamSubsystemUnhealthy {
@@ -43,25 +90,54 @@ impl RowCheck for JetstreamSubsystemUnhealthy {
     fn judge(server: &Seen<'_, Health>, (): &mut (), at: &Judging<'_>) -> Judged {
         let faults = faults(server, About::JetStream)?;
         let Some(fault) = faults.first() else { return Ok(Outcome::Ok) };
-        let fits = |(part, ..): &&(&str, _, _, _)| fault.text.contains(part);
-        let Some(&(_, kind, what, may_pass)) = KINDS.iter().find(fits) else {
+        let Some(kind) = KINDS.iter().find(|kind| fault.text.contains(kind.part)) else {
             return Ok(Outcome::Ok);
         };
-        let step = Phrase::from("look in the log of ").subject().text(" for errors of JetStream");
-        let group = Subject::MetaGroup { domain: server.context().domain.clone() };
-        let claim = Claim::new(Verb::HAVE, what, step)
-            .explained_by("META_006", group.clone())
-            .explained_by("META_002", group);
+        let claim = if kind.may_pass {
+            of_meta_group(server, kind)
+        } else {
+            of_server(server, kind, &fault.text)
+        };
         let is_young = |one: &Seen<'_, Health>| {
             one.context().age_ms.is_some_and(|age| age < at.settings.millis(&YOUNG))
         };
-        let passes = may_pass && (is_young(server) || neighbours(server).any(|one| is_young(&one)));
+        let passes =
+            kind.may_pass && (is_young(server) || neighbours(server).any(|one| is_young(&one)));
         let claim = if passes { server.restart_explains(claim) } else { claim };
         let bad = Bad::new(Severity::Critical, claim, fault.text.as_str())
-            .kind(kind)
+            .kind(kind.name)
             .columns(Vec::new())
             .detail("error", fault.text.as_str())
             .facts(fault.facts.clone());
         if passes { bad.milder().into() } else { bad.into() }
     }
+}
+
+/// The server works, but waits for the meta group.
+fn of_meta_group(server: &Seen<'_, Health>, kind: &Kind) -> Claim {
+    let step = Phrase::from("check that the meta group has a leader, and that it lists ")
+        .subject()
+        .text(" as current");
+    let group = Subject::MetaGroup { domain: server.context().domain.clone() };
+    Claim::new(kind.says.0, kind.says.1, step)
+        .run(Command::new("nats server report jetstream"))
+        .afterwards(find_in_log("metadata leader"))
+        .explained_by("META_006", group.clone())
+        .explained_by("META_002", group)
+}
+
+/// JetStream failed on this server. Full storage disables it and makes writes fail.
+fn of_server(server: &Seen<'_, Health>, kind: &Kind, error: &str) -> Claim {
+    let step = Phrase::from("check the disk and store_dir of ")
+        .subject()
+        .text(" for free space and I/O errors");
+    let logged = if kind.name == "off" { "will be DISABLED" } else { "[ERR]" };
+    let may_be_full = matches!(kind.name, "off" | "write_error");
+    Claim::new(kind.says.0, kind.says.1, step)
+        .run(Command::new("nats server report health --host={server}"))
+        .then(search_log(logged))
+        .at_that_time()
+        .detail(Phrase::default().name(error))
+        .afterwards(find_in_log(logged))
+        .explained_by_any("JETSTREAM_016", may_be_full.then(|| Subject::clone(server.subject())))
 }

@@ -1,4 +1,4 @@
-//! `SERVER_015`: a server has streams or consumers that do not work there.
+//! `SERVER_015`: a server reports unhealthy streams or consumers.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::Declared;
@@ -8,14 +8,15 @@ use serde_json::{Value, json};
 use super::health::{About, FAULTS, Fault, faults};
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, neighbours, scan};
-use crate::report::{Severity, Subject};
+use crate::report::{Sentence, Severity, Subject};
+use crate::server::steps::find_in_log;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_015",
     slug: "stream-recovery-failure",
-    title: "a server has streams or consumers that do not work there",
+    title: "a server reports unhealthy streams or consumers",
     severity: Severity::Critical,
     category: "Consistency",
     thresholds: &[&LASTING, &YOUNG],
@@ -24,8 +25,11 @@ pub(super) static CHECK: Check = Check {
     ..ON_HEALTH
 };
 
-static LASTING: Threshold =
-    Threshold::seconds("lasting", 600, "streams that catch up for longer are a warning");
+static LASTING: Threshold = Threshold::seconds(
+    "lasting",
+    600,
+    "time after which a replica that is not current is a warning",
+);
 
 /// Most entries in the details of a finding.
 const SHOWN: usize = 50;
@@ -65,8 +69,7 @@ impl RowCheck for StreamRecoveryFailure {
             *since = None;
         }
         if !broken.is_empty() {
-            let what = "streams that do not work there";
-            return bad(server, Severity::Critical, ("broken", what), &broken).into();
+            return bad(broken_claim(&broken), Severity::Critical, "broken", &broken).into();
         }
         if behind.is_empty() {
             return Ok(Outcome::Ok);
@@ -74,27 +77,53 @@ impl RowCheck for StreamRecoveryFailure {
         let lasts_ms = millis_between(*since.get_or_insert(at.context.time), at.context.time);
         let lasts = lasts_ms >= at.settings.millis(&LASTING);
         let severity = if lasts { Severity::Warning } else { Severity::Info };
-        bad(server, severity, ("behind", "streams that catch up"), &behind).into()
+        bad(behind_claim(server, &behind), severity, "behind", &behind).into()
     }
 }
 
-fn bad(
-    server: &Seen<'_, Health>,
-    severity: Severity,
-    (kind, what): (&'static str, &'static str),
-    faults: &[Fault],
-) -> Bad {
-    let first = &faults[0];
-    let name = if first.consumer.is_empty() { &first.stream } else { &first.consumer };
-    let more =
-        if faults.len() > 1 { format!(" and {} more", faults.len() - 1) } else { String::new() };
-    let step = Phrase::from("look at the disk and the log of ").subject();
-    let claim = Claim::new(Verb::HAVE, what, step).detail(Phrase::default().name(name).text(&more));
+/// `stream ORDERS`, or `stream ORDERS and 2 more`. Some errors name nothing.
+fn assets(faults: &[Fault]) -> Sentence {
+    let named: Vec<&Fault> = faults.iter().filter(|fault| !fault.stream.is_empty()).collect();
+    if named.is_empty() {
+        return "a stream or consumer".into();
+    }
+    Sentence::default().list(&named, 1, |all, fault| match fault.consumer.as_str() {
+        "" => all.text("stream ").name(&fault.stream),
+        consumer => all.text("consumer ").consumer(&fault.stream, consumer),
+    })
+}
+
+fn broken_claim(faults: &[Fault]) -> Claim {
+    let (verb, what) = if faults.iter().all(|fault| fault.text.contains(BROKEN[0])) {
+        (Verb::state("could not", "could not", "could not"), "recover ")
+    } else {
+        (Verb::state("cannot", "cannot", "could not"), "run ")
+    };
+    let step = Phrase::from("read the health check errors of ")
+        .subject()
+        .text(", and check store_dir for free space and I/O errors");
+    Claim::new(verb, Phrase::from(what).sentence(&assets(faults)), step)
+        .run(Command::new("nats server report health --host={server}"))
+        .then("fix the cause and restart the server; if the only replica is damaged, restore the stream from a backup")
+        .together(format!("{what}streams or consumers"))
+        .afterwards(Phrase::from("to find the cause, read what ").subject().text(" logged about ").sentence(&assets(faults)))
+}
+
+/// A replica cannot catch up while its group lacks quorum, and has to after a restart.
+fn behind_claim(server: &Seen<'_, Health>, faults: &[Fault]) -> Claim {
+    let step = Phrase::from("check whether the replicas on ").subject().text(" are catching up");
+    let claim = Claim::new(Verb::BE, Phrase::from("behind on ").sentence(&assets(faults)), step)
+        .run(Command::new("nats server report health --host={server}"))
+        .together("behind on streams or consumers")
+        .afterwards(find_in_log("Catchup for stream"));
     let claim = faults.iter().take(SHOWN).fold(claim, |claim, fault| cause(claim, server, fault));
-    let claim = neighbours(server).filter(|other| !other.answered()).fold(claim, |claim, other| {
-        claim.explained_by("HINT_001", Subject::clone(other.subject()))
-    });
-    let claim = if kind == "behind" { server.restart_explains(claim) } else { claim };
+    let lost = neighbours(server).filter(|other| !other.answered());
+    let lost = lost.map(|other| Subject::clone(other.subject()));
+    server.restart_explains(claim.explained_by_any("HINT_001", lost))
+}
+
+fn bad(claim: Claim, severity: Severity, kind: &'static str, faults: &[Fault]) -> Bad {
+    let first = &faults[0];
     let row = |fault: &Fault| {
         json!({
             "account": fault.account, "stream": fault.stream, "consumer": fault.consumer,

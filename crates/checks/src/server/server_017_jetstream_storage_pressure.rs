@@ -1,18 +1,18 @@
-//! `SERVER_017`: a server has promised nearly all of its disk space to streams.
+//! `SERVER_017`: most of max_file_store is reserved by streams.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_017",
     slug: "jetstream-storage-pressure",
-    title: "a server has promised nearly all of its disk space to streams",
+    title: "most of max_file_store is reserved by streams",
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&SHARE],
@@ -22,7 +22,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static SHARE: Threshold =
-    Threshold::percent("share", 90, "share of the limit from which on it is a finding");
+    Threshold::percent("share", 90, "reserved share of max_file_store at which it is reported");
 
 struct JetstreamStoragePressure;
 
@@ -39,22 +39,33 @@ impl RowCheck for JetstreamStoragePressure {
     fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
         let level =
             Level::of_jetstream(server, server::JS_RESERVED_STORAGE, server::JS_MAX_STORAGE)?;
-        level.judge(&SHARE, open, at, |level| {
+        let reserved = (|used| Reading::bytes("reserved file storage", used), "max_file_store");
+        level.measured(server.subject(), reserved, at).judge(&SHARE, open, at, |level| {
             // Then streams fill the server before they reach their own limits.
             let (kind, severity, what) = if level.is_exceeded() {
-                ("over", Severity::Warning, "promised more disk space than there is")
+                ("over", Severity::Warning, "overcommitted JetStream file storage")
             } else {
-                ("near", Severity::Info, "promised nearly all disk space")
+                ("near", Severity::Info, "most of its JetStream file storage reserved")
             };
-            let step = Phrase::from("lower max_bytes of streams on ")
+            let step = Phrase::from("lower max_bytes of the streams on ")
                 .subject()
-                .text(", or raise its max_file");
-            let itself = || Subject::clone(server.subject());
+                .text(" that reserve more than they need, or raise max_file_store");
+            let reserved =
+                format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::HAVE, what, step)
-                .detail(format!("{} % of max_file", level.percent()))
-                .explained_by("JETSTREAM_012", itself())
-                .explained_by("SERVER_019", itself());
-            Bad::new(severity, claim, level.in_words("bytes")).kind(kind)
+                .run(Command::new(
+                    "nats server request jetstream --name={server} --streams --config",
+                ))
+                .detail(reserved.as_str())
+                .afterwards(
+                    Phrase::from(
+                        "to find the cause, check which streams with max_bytes were placed on ",
+                    )
+                    .subject(),
+                )
+                .same_as("JETSTREAM_012");
+            Bad::new(severity, claim, format!("the max_bytes of the streams reserve {reserved}"))
+                .kind(kind)
         })
     }
 }

@@ -1,19 +1,23 @@
-//! `SERVER_018`: another cluster is far away.
+//! `SERVER_018`: a gateway has a high RTT.
+
+use std::time::Duration;
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::OutboundGateway;
 use nats_hindsight_model::rows::tables::link::{gateways, outbound};
 
+use super::links::rtt_reading;
+
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_GATEWAYS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_018",
     slug: "high-gateway-rtt",
-    title: "another cluster is far away",
+    title: "a gateway has a high RTT",
     severity: Severity::Info,
     category: "Performance",
     thresholds: &[&RTT],
@@ -22,8 +26,7 @@ pub(super) static CHECK: Check = Check {
     ..ON_GATEWAYS
 };
 
-static RTT: Threshold =
-    Threshold::millis("rtt", 300, "a round trip to another cluster is long from here on");
+static RTT: Threshold = Threshold::millis("rtt", 300, "gateway RTT at which it is reported");
 
 struct HighGatewayRtt;
 
@@ -39,18 +42,25 @@ impl RowCheck for HighGatewayRtt {
             gateway.all_tell()?;
             return Err(Reason::NotMeasured.into());
         };
-        if rtt.as_millis() < u128::from(at.settings.count(&RTT)) {
+        let threshold_ms = at.settings.count(&RTT);
+        let threshold = Duration::from_millis(threshold_ms);
+        at.measure(gateway.subject(), rtt_reading("gateway RTT", rtt, threshold));
+        if rtt < threshold {
             return Ok(Outcome::Ok);
         }
         let (rtt_ms, count) =
             (u64::try_from(rtt.as_millis()).unwrap_or(u64::MAX), measured().count());
-        let step = Phrase::from("keep what clients wait for on this side of ").subject();
-        let claim = Claim::new(Verb::BE, "far away", step)
-            .detail(format!("{rtt_ms} ms"))
+        let step = Phrase::from("check whether the distance explains the RTT of ").subject();
+        let claim = Claim::new(Verb::HAVE, "a high RTT", step)
+            .run(Command::new("nats server report gateways --cluster={cluster}"))
+            .then("if it does, run latency-sensitive services and mirrors in both clusters")
+            .detail(format!("{rtt_ms} ms (threshold {threshold_ms} ms)"))
             .in_part_if_silent(gateway.all_tell().err().map_or(0, |hidden| hidden.by().len()))
             // Where several servers measured it, a busy one does not explain the shortest way.
             .explained_by_any("SERVER_003", (count == 1).then(|| gateway.seat_of(&link)));
-        let summary = format!("a message to the other cluster and back needs {rtt_ms} ms or more");
+        let summary = format!(
+            "the RTT to the remote cluster is at least {rtt_ms} ms (threshold {threshold_ms} ms)"
+        );
         Bad::new(Severity::Info, claim, summary)
             .columns(Vec::new())
             .detail("rtt_ms", rtt_ms)

@@ -1,4 +1,4 @@
-//! `SERVER_019`: a server has little room left for file streams.
+//! `SERVER_019`: JetStream file storage is filling up.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::Declared;
@@ -7,14 +7,14 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVER_019",
     slug: "jetstream-storage-vs-configured-limit",
-    title: "a server has little room left for file streams",
+    title: "JetStream file storage is filling up",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE],
@@ -24,7 +24,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static SHARE: Threshold =
-    Threshold::percent("share", 90, "share of the limit from which on it is a finding");
+    Threshold::percent("share", 90, "share of max_file_store at which it is reported");
 
 struct JetstreamStorageVsConfiguredLimit;
 
@@ -66,19 +66,28 @@ impl RowCheck for JetstreamStorageVsConfiguredLimit {
         });
         let is_default = limit.as_ref().is_some_and(|limit| limit.is_default);
         past.limit = limit;
-        level.judge(&SHARE, &mut past.open, at, |level| {
+        let storage = (|used| Reading::bytes("file storage", used), "max_file_store");
+        level.measured(server.subject(), storage, at).judge(&SHARE, &mut past.open, at, |level| {
             let step = if is_default {
-                Phrase::from("set max_file of ")
+                Phrase::from("set max_file_store on ")
                     .subject()
-                    .text(", which took what was free at its start")
+                    .text(" explicitly: the default depends on the free disk space at startup")
             } else {
-                Phrase::from("raise max_file of ").subject().text(", or shorten its streams")
+                Phrase::from("limit the largest streams on ")
+                    .subject()
+                    .text(", or raise max_file_store, which needs a restart")
             };
-            let claim = Claim::new(Verb::HAVE, "little room for file streams", step)
-                .detail(format!("{} % used", level.percent()))
-                .explained_by("JETSTREAM_016", Subject::clone(server.subject()));
+            let used =
+                format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));
+            let claim = Claim::new(Verb::BE, "low on JetStream file storage", step)
+                .run(Command::new("nats server report jetstream --host={server}"))
+                .detail(used.as_str())
+                .afterwards(
+                    Phrase::from("to find the cause, check which streams grew on ").subject(),
+                )
+                .same_as("JETSTREAM_016");
             let columns = [server::JS_STORAGE.declared(), server::JS_MAX_STORAGE.declared()];
-            Bad::new(Severity::Warning, claim, level.in_words("bytes"))
+            Bad::new(Severity::Warning, claim, format!("file streams use {used}"))
                 .columns(columns.to_vec())
                 .detail("default_limit", is_default)
         })

@@ -13,7 +13,8 @@ use smol_str::SmolStr;
 
 use crate::kit::{Bad, Pair};
 use crate::report::Severity;
-use crate::verdict::{Citation, Claim, Phrase, Verb};
+use crate::server::steps::find_in_logs;
+use crate::verdict::{Citation, Claim, Command, Phrase, Verb};
 
 /// The size of a pool, and whether the reply that tells it came without an envelope.
 pub(super) type Pool = (u64, bool);
@@ -52,13 +53,21 @@ pub(super) fn incomplete(view: &View<'_>) -> BTreeMap<Pair, Pool> {
 pub(super) fn bad(short: &[(Pair, Pool)]) -> Bad {
     let pairs: Vec<&Pair> = short.iter().map(|(pair, _)| pair).collect();
     let [first, second] = pairs[0];
-    let step = Phrase::from("look in the logs of ").names(pairs[0]).text(" for route errors");
-    let between = Phrase::from("between ").name(first).text(" and ").name(second);
+    let step = Phrase::from("search the logs of ")
+        .names(pairs[0])
+        .text(" for \"Router connection closed\"");
+    let between = Phrase::from("fewer routes than pool_size between ").names(pairs[0]);
     let fact = |([first, _], (size, bare)): &(Pair, Pool)| {
         Citation::data(Endpoint::VARZ, first, *bare).fact("pool size", *size, "cluster.pool_size")
     };
-    let claim = Claim::new(Verb::HAVE, "servers with too few routes", step).detail(between);
-    let summary = "some accounts are cut off between two servers, the others are not";
+    let claim = Claim::new(Verb::HAVE, "an incomplete route pool", step)
+        .at_that_time()
+        .run(Command::new("nats server report routes").flag("--host", first))
+        .detail(between)
+        .afterwards(find_in_logs("Router connection closed"));
+    let summary = format!(
+        "{first} and {second} have fewer routes than pool_size, so the accounts on the missing routes are cut off between them"
+    );
     Bad::new(Severity::Info, claim, summary)
         .kind("pool")
         .detail("pairs", json!(pairs))

@@ -14,6 +14,7 @@ pub(super) struct Certificate {
     pub(super) listener: &'static str,
     column: Column<Server, Timestamp>,
     pub(super) server: SmolStr,
+    pub(super) server_id: SmolStr,
     pub(super) end: Timestamp,
     /// By the server's own clock.
     pub(super) left_ms: i64,
@@ -35,7 +36,8 @@ pub(super) fn of(server: &Seen<'_, Server>) -> Result<Vec<Certificate>, Hidden> 
     let told = LISTENERS.into_iter().filter_map(|(listener, column)| {
         let end = row.get(column).ok()?;
         let left_ms = end.as_millisecond() - now.as_millisecond();
-        Some(Certificate { listener, column, server: server.name().clone(), end, left_ms })
+        let (name, server_id) = (server.name().clone(), server.context().id.clone());
+        Some(Certificate { listener, column, server: name, server_id, end, left_ms })
     });
     Ok(told.collect())
 }

@@ -1,6 +1,5 @@
 //! The finding of a cluster with several versions.
 
-use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::order::Order as _;
@@ -9,10 +8,12 @@ use serde::Serialize;
 use smol_str::SmolStr;
 
 use super::Mix;
+use super::claim::claim;
 use super::history::Origin;
-use crate::disagreement::{Lasting, Stage, beside};
+use crate::disagreement::{Lasting, Stage};
 use crate::report::Severity;
-use crate::verdict::{Claim, Fact, FindingDraft, Phrase, Verb};
+use crate::verdict::{Fact, FindingDraft};
+use crate::words;
 
 /// Most servers listed per version; the rest is counted.
 const MAX_LISTED: usize = 50;
@@ -94,7 +95,7 @@ pub(super) fn draft(
 }
 
 /// A version, and the ids of its servers in the order of their names.
-type Version<'a> = (&'a str, Vec<&'a str>);
+pub(super) type Version<'a> = (&'a str, Vec<&'a str>);
 
 fn sorted<'a>(mix: &Mix<'a>) -> Vec<Version<'a>> {
     let mut all: Vec<(&str, Vec<&str>)> =
@@ -158,64 +159,25 @@ fn risk(gap: Option<Gap>) -> &'static str {
     }
 }
 
-fn claim(mix: &Mix<'_>, sorted: &[Version<'_>], origin: &Origin) -> Claim {
-    let versions: Vec<&str> = sorted.iter().map(|(version, _)| *version).collect();
-    Claim::new(Verb::RUN, beside(&versions), step(mix, sorted, origin))
-        .detail(origin.stage.in_a_word())
-        .in_part_if_silent(mix.cluster.silent.len())
-}
-
-/// What to do first. Most servers run the old version during the first half of every upgrade, and a downgrade
-/// can make streams unreadable. So the step is a downgrade only if a rollback was seen.
-fn step(mix: &Mix<'_>, sorted: &[Version<'_>], origin: &Origin) -> Phrase {
-    let is_rollback = origin.cause == "rollback";
-    if origin.stage == Stage::Rolling {
-        let change = if is_rollback { "rollback" } else { "upgrade" };
-        return Phrase::from(format!("let the {change} of ")).subject().text(" finish");
-    }
-    let is_newest = |version: &&str| {
-        sorted
-            .iter()
-            .all(|(other, _)| version::direction(other, version).is_some_and(Ordering::is_le))
-    };
-    let newest = sorted.iter().map(|(version, _)| *version).find(is_newest);
-    let others = |target: &str| {
-        let others = sorted.iter().filter(|(version, _)| *version != target);
-        let mut names: Vec<&str> = others.flat_map(|(_, ids)| ids).map(|id| mix.name(id)).collect();
-        names.sort_unstable();
-        Phrase::from("bring ").names(&names).text(" to ").name(target)
-    };
-    match (mix.majority(), newest) {
-        (Some(majority), _) if is_rollback || newest == Some(majority) => {
-            others(majority).text(", like the others")
-        }
-        (Some(_), Some(newest)) => others(newest).text(", one at a time"),
-        _ => Phrase::from("bring all servers of ").subject().text(" to one version"),
-    }
-}
-
 fn summary(mix: &Mix<'_>, sorted: &[Version<'_>], stage: Stage) -> String {
     let parts: Vec<String> = sorted
         .iter()
         .map(|(version, ids)| {
             let few = ids.len() <= 3 || Some(*version) != mix.majority() && ids.len() <= 5;
             let names: Vec<&str> = ids.iter().map(|id| mix.name(id)).collect();
-            let verb = if ids.len() == 1 { "runs" } else { "run" };
-            if few {
-                format!("{} {verb} {version} ({})", ids.len(), names.join(", "))
-            } else {
-                format!("{} {verb} {version}", ids.len())
-            }
+            let run =
+                format!("{} {version}", words::count(ids.len(), "server runs", "servers run"));
+            if few { format!("{run} ({})", names.join(", ")) } else { run }
         })
         .collect();
     let stage = match stage {
         Stage::Rolling => "a rollout is in progress",
-        Stage::Standing => "no server changed recently",
+        Stage::Standing => "no server changed its version recently",
         Stage::Unknown => "it is not known whether a rollout is in progress",
     };
     let silent = match mix.cluster.silent.len() {
         0 => String::new(),
-        count => format!("; {count} not checked"),
+        count => format!("; {} not checked", words::count(count, "server was", "servers were")),
     };
     format!("{}; {stage}{silent}", parts.join(", "))
 }

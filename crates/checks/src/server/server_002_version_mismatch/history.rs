@@ -58,6 +58,8 @@ struct SeatHistory {
 pub(super) struct Origin {
     pub(super) stage: Stage,
     pub(super) cause: &'static str,
+    /// Names of the servers that brought another version, if the cause is `joined`.
+    pub(super) joined: Vec<SmolStr>,
 }
 
 impl History {
@@ -167,7 +169,10 @@ impl History {
         let stage = self.stage(mix, recent_ms, context);
         let cause =
             if stage == Stage::Unknown { "undetermined" } else { self.cause(mix, recent_ms) };
-        Origin { stage, cause }
+        let joined = if cause == "joined" { self.joined(mix) } else { Vec::new() };
+        let mut joined: Vec<SmolStr> = joined.into_iter().map(|id| mix.name(id).into()).collect();
+        joined.sort_unstable();
+        Origin { stage, cause, joined }
     }
 
     fn stage(&self, mix: &Mix<'_>, recent_ms: i64, context: &EpochContext) -> Stage {
@@ -193,7 +198,7 @@ impl History {
             "rollback"
         } else if self.changes.up || self.changes.replaced_upward {
             "upgrade"
-        } else if !self.changes.any && self.has_joined(mix) {
+        } else if !self.changes.any && !self.joined(mix).is_empty() {
             "joined"
         } else if !self.changes.any && is_forgotten(mix, recent_ms) {
             "forgotten"
@@ -202,16 +207,16 @@ impl History {
         }
     }
 
-    /// Whether the odd servers were not there when all last agreed.
-    fn has_joined(&self, mix: &Mix<'_>) -> bool {
-        let Some(complete) = &self.complete else { return false };
+    /// Ids of the odd servers, if none of them was there when all last agreed.
+    fn joined<'a>(&self, mix: &Mix<'a>) -> Vec<&'a str> {
+        let Some(complete) = &self.complete else { return Vec::new() };
         let is_new =
-            |id: &str| mix.cluster.seats.get(id).is_some_and(|seat| !complete.contains(seat));
+            |id: &&str| mix.cluster.seats.get(*id).is_some_and(|seat| !complete.contains(seat));
         if mix.majority().is_some() {
             let outliers = mix.outliers();
-            return !outliers.is_empty() && outliers.into_iter().all(is_new);
+            return if outliers.iter().all(is_new) { outliers } else { Vec::new() };
         }
-        mix.versions.values().any(|ids| ids.iter().all(|id| is_new(id)))
+        mix.versions.values().filter(|ids| ids.iter().all(is_new)).flatten().copied().collect()
     }
 
     /// How long the mix has lasted.

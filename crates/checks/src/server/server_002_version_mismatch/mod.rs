@@ -1,5 +1,6 @@
-//! `SERVER_002`: the servers of one cluster run different versions.
+//! `SERVER_002`: a cluster has mixed server versions.
 
+mod claim;
 mod finding;
 mod history;
 
@@ -24,7 +25,7 @@ use crate::verdict::{Judging, Reason};
 pub(super) static CHECK: Check = Check {
     code: "SERVER_002",
     slug: "server-version-mismatch",
-    title: "servers of one cluster run different versions",
+    title: "a cluster has mixed server versions",
     severity: Severity::Warning,
     category: "Consistency",
     subject: "cluster",
@@ -38,10 +39,10 @@ pub(super) static CHECK: Check = Check {
 static RECENT: Threshold = Threshold::seconds(
     "recent",
     3600,
-    "a server that changed its version within this time is part of a rollout in progress",
+    "a version change within this time counts as a rollout in progress",
 );
 static OVERDUE_AFTER: Threshold =
-    Threshold::seconds("overdue_after", 86_400, "a mix that lasts longer is overdue");
+    Threshold::seconds("overdue_after", 86_400, "time after which mixed versions are overdue");
 
 struct VersionMismatch;
 

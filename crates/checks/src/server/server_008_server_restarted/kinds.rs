@@ -1,12 +1,13 @@
-//! Why a server was started again, as far as it shows.
+//! Why a server restarted, as far as the recording shows.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::{Server, server};
 
-use super::{ROLLING, Run, Runs, SECONDS};
+use super::{ROLLING, Run, Runs, SECONDS, claim};
 use crate::kit::{Bad, Judged, Seen, neighbours};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+use crate::verdict::{Judging, Reason, Verb, millis_between};
+use crate::words;
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -21,27 +22,26 @@ impl Runs {
         (since, before): (Timestamp, &Run),
         now: &Run,
         at: &Judging<'_>,
-    ) -> Option<(&'static str, Severity, &'static str)> {
+    ) -> Option<(&'static str, Severity)> {
         if before.version != now.version {
             return None;
         }
         if self.restarts.len() > 2 {
-            return Some(("loop", Severity::Critical, "again and again"));
+            return Some(("loop", Severity::Critical));
         }
         if before.leaves || server.attendance().said_farewell(&before.id) {
-            return Some(("ordered", Severity::Info, "it announced that it leaves"));
+            return Some(("ordered", Severity::Info));
         }
         if self.listened.covers(before.seen, at.context.time) {
-            let detail = "without notice, as after a crash";
-            return Some(("without_notice", Severity::Warning, detail));
+            return Some(("without_notice", Severity::Warning));
         }
         if before.digest.is_some() && now.digest.is_some() && before.digest != now.digest {
-            return Some(("reconfigured", Severity::Info, "with another configuration"));
+            return Some(("reconfigured", Severity::Info));
         }
         if is_rolling(server, since, before.start, at) {
-            return Some(("rolling", Severity::Info, "as its neighbours"));
+            return Some(("rolling", Severity::Info));
         }
-        Some(("not_known", Severity::Warning, "alone, and nothing shows why"))
+        Some(("not_known", Severity::Warning))
     }
 }
 
@@ -76,12 +76,18 @@ pub(super) fn first_epoch(server: &Seen<'_, Server>, now: &Run) -> Judged {
     if own >= DAY_MS || others.peek().is_none() || !others.all(is_older) {
         return Err(Reason::FirstEpoch.into());
     }
-    let step = Phrase::from("look at the end of the earlier log of ").subject();
-    let claim = Claim::new(Verb::BE, "much younger than its neighbours", step)
-        .detail("started again, or new")
-        .concluded("its neighbours are of the same version and ten times as old");
+    let peers =
+        neighbours(server).filter_map(|other| other.context().age_ms).min().unwrap_or_default();
+    let uptimes = format!(
+        "uptime {}, compared with at least {}",
+        words::duration_ms(own),
+        words::no_less_than(peers)
+    );
+    let claim = claim::read_log(Verb::event("started"), "much later than its peers")
+        .detail(uptimes.as_str())
+        .concluded("the other servers run the same version and have at least ten times the uptime");
     let start = now.start.strftime(SECONDS);
-    let summary = format!("it runs since {start}, its neighbours for ten times as long");
+    let summary = format!("the server restarted or joined at {start} UTC: {uptimes} on its peers");
     let columns = vec![server::START.declared()];
     Bad::new(Severity::Info, claim, summary).kind("alone").columns(columns).into()
 }

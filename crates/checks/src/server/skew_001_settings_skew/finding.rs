@@ -10,14 +10,18 @@ use serde_json::{Value, json};
 use smol_str::SmolStr;
 
 use super::skew::{Difference, Skew};
-use crate::disagreement::{Lasting, Stage};
-use crate::report::Severity;
-use crate::verdict::{Citation, Claim, Fact, FindingDraft, Phrase, Verb};
+use crate::disagreement::{Lasting, Stage, who_has_what};
+use crate::report::{Sentence, Severity};
+use crate::server::steps::{find_in_logs, with_reload};
+use crate::verdict::{Citation, Claim, Command, Fact, FindingDraft, Phrase, Verb};
+use crate::words;
 
 /// Most settings, and most servers per value, that are listed; the rest is counted.
 const MAX_LISTED: usize = 50;
 /// Most settings in the summary; the rest is counted.
 const MAX_SUMMARIZED: usize = 3;
+/// Most settings in the claim, and one more if it is the last.
+const MAX_DETAILED: usize = 1;
 /// Most values of a setting in the summary, and most names of servers beside a value.
 const MAX_NAMES: usize = 4;
 
@@ -87,16 +91,53 @@ pub(super) fn draft(skew: &Skew<'_>, stage: Stage, lasting: Lasting) -> FindingD
 
 fn claim(skew: &Skew<'_>, stage: Stage) -> Claim {
     let paths: Vec<&str> = skew.differences.iter().map(|d| d.setting.path.as_str()).collect();
-    let odd: BTreeSet<&str> = skew.outliers().into_iter().map(|(server, ..)| server).collect();
-    let odd: Vec<&str> = odd.into_iter().collect();
+    let outliers = skew.outliers();
+    let mut odd: Vec<&str> = outliers.iter().map(|(server, ..)| *server).collect();
+    odd.dedup();
     let step = match stage {
-        Stage::Rolling => Phrase::from("let the change reach all servers of ").subject(),
-        _ if odd.is_empty() => Phrase::from("compare the configurations of ").subject(),
-        _ => Phrase::from("compare the configuration of ").names(&odd).text(" with its peers"),
+        Stage::Rolling => {
+            Phrase::from("if the change is intended, roll it out to all servers of ").subject()
+        }
+        _ if odd.is_empty() => Phrase::from("compare the server configurations of ").subject(),
+        _ => Phrase::from("compare the configuration of ")
+            .names(&odd)
+            .text(" with that of the other servers"),
     };
-    Claim::new(Verb::HAVE, "settings that differ", step)
-        .detail(Phrase::default().names(&paths))
-        .in_part_if_silent(skew.cluster.silent.len() + skew.unseen.len())
+    let what = Phrase::from("different values for ")
+        .sentence(&Sentence::default().names(&paths, MAX_DETAILED));
+    let claim = Claim::new(Verb::HAVE, what, step)
+        .run(Command::new("nats server request variables --cluster={cluster}"))
+        .together("different settings")
+        .detail(values(skew))
+        .afterwards(find_in_logs("Reloaded"))
+        .in_part_if_silent(skew.cluster.silent.len() + skew.unseen.len());
+    // During a rollout, the odd server may be the only one that is right.
+    let Some((server, id, ..)) = outliers.first().filter(|_| stage == Stage::Standing) else {
+        return claim;
+    };
+    let reload = Phrase::from("if ").name(server).text(
+        " is wrong, correct its configuration and reload it; this applies all edits to the file, and some settings need a restart",
+    );
+    with_reload(claim.then(reload), id)
+}
+
+/// `8 MiB on a3, 1 MiB on a1 and a2`, with the name of each setting if several differ.
+fn values(skew: &Skew<'_>) -> Phrase {
+    let mut all = Phrase::default();
+    // As many as the list of their names shows.
+    let count =
+        if skew.differences.len() > MAX_DETAILED + 1 { MAX_DETAILED } else { MAX_DETAILED + 1 };
+    for (at, difference) in skew.differences.iter().take(count).enumerate() {
+        if skew.differences.len() > 1 {
+            all =
+                all.text(if at == 0 { "" } else { "; " }).name(&difference.setting.path).text(" ");
+        }
+        let sides = difference.groups.iter().map(|(value, ids)| {
+            (shown(difference.setting.unit(), value), ids.iter().map(|id| skew.name(id)).collect())
+        });
+        all = all.sentence(&who_has_what(&sides.collect::<Vec<_>>()));
+    }
+    all
 }
 
 fn row<'a>(skew: &Skew<'a>, difference: &Difference<'a>) -> Row<'a> {
@@ -178,21 +219,23 @@ fn summary(skew: &Skew<'_>, stage: Stage) -> String {
     }
     match skew.cluster.silent.len() {
         0 => {}
-        count => parts.push(format!("{count} not checked")),
+        count => {
+            parts.push(format!("{} not checked", words::count(count, "server was", "servers were")))
+        }
     }
     parts.join("; ")
 }
 
-/// `max_payload is 1 MiB on 2, 8 MiB on 1 (a3)`.
+/// `max_payload is 1 MiB on 2 servers, 8 MiB on a3`.
 fn sentence(skew: &Skew<'_>, difference: &Difference<'_>) -> String {
     let majority = difference.majority();
     let groups = difference.groups.iter().take(MAX_NAMES).map(|(value, ids)| {
         let names: Vec<&str> = ids.iter().map(|id| skew.name(id)).collect();
         let value_shown = shown(difference.setting.unit(), value);
         if Some(*value) == majority || names.len() > MAX_NAMES {
-            format!("{value_shown} on {}", ids.len())
+            format!("{value_shown} on {}", words::count(ids.len(), "server", "servers"))
         } else {
-            format!("{value_shown} on {} ({})", ids.len(), names.join(", "))
+            format!("{value_shown} on {}", names.join(" and "))
         }
     });
     let mut groups: Vec<String> = groups.collect();

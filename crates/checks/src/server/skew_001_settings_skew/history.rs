@@ -96,8 +96,7 @@ impl History {
             Some(values.iter().all(same))
         })?;
         if left.is_empty() {
-            let because = "what differed is not compared any more: another release runs, or a part \
-                           of a server is off";
+            let because = "the setting is no longer compared, because a server runs another version or has the feature disabled";
             return Some(because.to_owned());
         }
         Some(self.group.how_they_left(&left))

@@ -1,4 +1,4 @@
-//! `SKEW_001`: servers of one cluster run with different values of settings that should agree.
+//! `SKEW_001`: servers in a cluster have different settings.
 
 mod finding;
 mod history;
@@ -26,7 +26,7 @@ use crate::verdict::{Judging, Reason};
 pub(super) static CHECK: Check = Check {
     code: "SKEW_001",
     slug: "settings-skew",
-    title: "servers of one cluster are configured differently",
+    title: "servers in a cluster have different settings",
     severity: Severity::Warning,
     category: "Consistency",
     subject: "cluster",
@@ -40,7 +40,7 @@ pub(super) static CHECK: Check = Check {
 static RECENT: Threshold = Threshold::seconds(
     "recent",
     3600,
-    "a setting that changed within this time is part of a rollout in progress",
+    "a setting that changed within this time counts as a rollout in progress",
 );
 
 struct SettingsSkew;

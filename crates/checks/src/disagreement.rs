@@ -216,15 +216,15 @@ impl<V> Disagreement<V> {
         Some(left)
     }
 
-    /// How members went, in words. One that was silent before it went was cut off.
+    /// How members went, in words. One that did not answer before it went stopped responding.
     pub(crate) fn how_they_left(&self, left: &[&SmolStr]) -> String {
-        let named = |was_silent: bool| {
+        let named = |(was_silent, how): (bool, &str)| {
             let seats = left.iter().filter(|seat| self.silent.contains(**seat) == was_silent);
-            seats.map(|seat| seat.as_str()).collect::<Vec<_>>().join(", ")
+            let names: Vec<&str> = seats.map(|seat| seat.as_str()).collect();
+            (!names.is_empty()).then(|| format!("{} {how}", names.join(", ")))
         };
-        let parts = [("cut off: ", named(true)), ("left or cut off: ", named(false))];
-        let parts = parts.iter().filter(|(_, names)| !names.is_empty());
-        parts.map(|(how, names)| format!("{how}{names}")).collect::<Vec<_>>().join("; ")
+        let ways = [(true, "stopped responding"), (false, "left or became unreachable")];
+        ways.into_iter().filter_map(named).collect::<Vec<_>>().join("; ")
     }
 
     /// All members agree: what led to a difference counts from here on.
@@ -364,7 +364,10 @@ mod tests {
         group.differ(seats(["a1", "a2", "a3"], 1));
         group.silent.insert("a3".into());
         let left = group.leavers(|seat, value| (seat == "a1").then_some(*value == 1)).unwrap();
-        assert_eq!(group.how_they_left(&left), "cut off: a3; left or cut off: a2");
+        assert_eq!(
+            group.how_they_left(&left),
+            "a3 stopped responding; a2 left or became unreachable"
+        );
         assert_eq!(group.leavers(|seat, _| (seat == "a1").then_some(false)), None);
     }
 }

@@ -39,6 +39,7 @@ mod rules;
 mod schema;
 mod second_reader;
 mod server_002;
+mod server_claims;
 mod service_001;
 mod service_002;
 mod skew_001;

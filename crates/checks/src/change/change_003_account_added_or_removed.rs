@@ -193,12 +193,16 @@ fn draft(
                 .text(" for \"Reloaded\"");
             let claim = Claim::new(Verb::BE, Phrase::from("missing on ").names(without), step)
                 .run(Command::new("nats server request accounts"))
-                .then("give all servers the same accounts and reload them; removing an account disconnects its clients")
+                .then(
+                    "give all servers the same accounts and reload them; removing an \
+                     account disconnects its clients",
+                )
                 .together("missing on some servers")
                 .afterwards(afterwards);
             (
                 claim,
-                "only some servers of the cluster have the account, and the others reject its clients",
+                "only some servers of the cluster have the account, and the others \
+                 reject its clients",
             )
         }
     };

@@ -65,7 +65,8 @@ impl ClusterCheck for ClusterNameWhitespace {
                     .text(" had"),
             );
         let summary = format!(
-            "{kind} name {quoted} contains {blank}; since 2.11, servers refuse to start with a space in their name or cluster name"
+            "{kind} name {quoted} contains {blank}; since 2.11, servers refuse to start \
+             with a space in their name or cluster name"
         );
         let row = |((what, name), servers): (&(&str, SmolStr), &Vec<&SmolStr>)| json!({ "what": what, "name": name, "servers": servers });
         let names: Vec<Value> = found.iter().map(row).collect();

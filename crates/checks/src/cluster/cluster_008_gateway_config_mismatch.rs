@@ -75,12 +75,14 @@ fn bad(sets: &Sets<'_, '_>, servers: &[Seen<'_, Server>]) -> Result<Bad, Hidden>
     let (severity, summary) = if is_cut_off(sets)? {
         (
             Severity::Warning,
-            "a server lacks a gateway in its configuration, and has no connection to that cluster or would reject it",
+            "a server lacks a gateway in its configuration, and has no connection to \
+             that cluster or would reject it",
         )
     } else {
         (
             Severity::Info,
-            "some servers lack a gateway in their configuration, and rely on gateway discovery to reach that cluster",
+            "some servers lack a gateway in their configuration, and rely on gateway \
+             discovery to reach that cluster",
         )
     };
     let step = if odd.is_empty() {

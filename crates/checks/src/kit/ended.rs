@@ -115,11 +115,6 @@ impl Ended {
         self.groups.iter().map(|(_, group)| group.number).sum()
     }
 
-    /// Their accounts.
-    pub(crate) fn accounts(&self) -> BTreeSet<SmolStr> {
-        self.groups.iter().map(|([account, ..], _)| account.clone()).collect()
-    }
-
     /// Their names, most connections first. Clients need not have one.
     pub(crate) fn names(&self) -> Vec<SmolStr> {
         let mut names: Vec<SmolStr> = Vec::new();

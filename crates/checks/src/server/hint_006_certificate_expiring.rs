@@ -103,9 +103,20 @@ fn bad(first: &Certificate, soon: &[Certificate], later: &[Certificate], at: &Ju
     let date = first.end.strftime("%Y-%m-%d");
     let claim = Claim::new(Verb::HAVE, what, check)
         .run(Command::new("nats server request variables").flag("--name", &first.server))
-        .detail(Phrase::from(format!("for {} on ", first.listener)).names(&names).text(&format!(", valid until {date}")))
-        .afterwards(Phrase::from("to find the cause, check why the certificate of ").subject().text(" was not renewed and reloaded"))
-        .then("install the new certificate and reload each server, which also applies any other edits to its configuration");
+        .detail(
+            Phrase::from(format!("for {} on ", first.listener))
+                .names(&names)
+                .text(&format!(", valid until {date}")),
+        )
+        .afterwards(
+            Phrase::from("to find the cause, check why the certificate of ")
+                .subject()
+                .text(" was not renewed and reloaded"),
+        )
+        .then(
+            "install the new certificate and reload each server, which also applies any \
+             other edits to its configuration",
+        );
     let claim = with_reload(claim, &first.server_id);
     let left = words::duration_ms(first.left_ms.abs());
     let when = if first.left_ms < 0 { format!("{left} ago") } else { format!("in {left}") };

@@ -44,9 +44,17 @@ impl RowCheck for MemoryLimitNear {
             let used = format!("{} % of GOMEMLIMIT ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, "low on memory", step)
                 .run(Command::new("nats server info {server}"))
-                .then("if the load is expected, raise GOMEMLIMIT and the container's memory limit together, which needs a restart")
+                .then(
+                    "if the load is expected, raise GOMEMLIMIT and the container's memory \
+                     limit together, which needs a restart",
+                )
                 .detail(used.as_str())
-                .afterwards(Phrase::from("to find the cause, check which connections or memory streams grew on ").subject());
+                .afterwards(
+                    Phrase::from(
+                        "to find the cause, check which connections or memory streams grew on ",
+                    )
+                    .subject(),
+                );
             Bad::new(Severity::Warning, claim, format!("the process uses {used}"))
         })
     }

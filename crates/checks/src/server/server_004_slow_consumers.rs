@@ -123,7 +123,8 @@ fn of_any(server: &Seen<'_, Server>, trouble: Trouble) -> Bad {
         .together("slow consumers")
         .explained_by("CONN_002", Subject::clone(server.subject()));
     let summary = format!(
-        "the server detected {counted}; the input does not show whether on client connections, routes, gateways or leaf nodes"
+        "the server detected {counted}; the input does not show whether on client \
+         connections, routes, gateways or leaf nodes"
     );
     let columns = vec![server::SLOW_CONSUMERS.declared()];
     Bad::new(Severity::Warning, claim, summary).kind("unspecified").columns(columns)
@@ -173,7 +174,9 @@ fn of_clients(server: &Seen<'_, Server>, trouble: Trouble, who: &Ended) -> Bad {
         .detail("who", who.details())
 }
 
+/// The tool matches the reason in lower case.
 fn closed_connections() -> Command {
-    Command::new("nats server report connections --host={server} --state=closed")
-        .flag("--closed-reason", "Slow Consumer")
+    Command::new(
+        "nats server report connections --host={server} --state=closed --closed-reason=slow",
+    )
 }

@@ -93,8 +93,15 @@ fn anonymous_clients(server: &Seen<'_, Server>) -> Claim {
     let step = Phrase::from("list the clients of ").subject().text(" and give them credentials");
     let claim = Claim::new(Verb::DO_NOT, "require authentication", step)
         .run(Command::new("nats server report connections --host={server}"))
-        .afterwards(Phrase::from("to find the cause, check the authorization settings that ").subject().text(" had"))
-        .then("add their users to an authorization block and reload, which disconnects all clients without credentials");
+        .afterwards(
+            Phrase::from("to find the cause, check the authorization settings that ")
+                .subject()
+                .text(" had"),
+        )
+        .then(
+            "add their users to an authorization block and reload, which disconnects all \
+             clients without credentials",
+        );
     with_reload(claim, &server.context().id)
 }
 
@@ -116,7 +123,8 @@ fn open_to_all(server: &Seen<'_, Server>, claim: Claim) -> Result<Bad, Hidden> {
         || host.parse().is_ok_and(|address: std::net::IpAddr| address.is_loopback());
     let severity = if is_local { Severity::Warning } else { Severity::Critical };
     let summary = format!(
-        "the server listens on {host} and accepts clients without credentials or a client certificate"
+        "the server listens on {host} and accepts clients without credentials or a \
+         client certificate"
     );
     Ok(Bad::new(severity, claim, summary).columns(SETTINGS.to_vec()))
 }

@@ -107,7 +107,8 @@ impl RowCheck for ServerRestarted {
         let claim = claim::restarted(server, kind, now.start, &runs.restarts, at);
         let [now, earlier] = [now.start, before.start].map(|start| start.strftime(SECONDS));
         let summary = format!(
-            "the server restarted at {now} UTC; the previous process had been running since {earlier} UTC"
+            "the server restarted at {now} UTC; the previous process had been running \
+             since {earlier} UTC"
         );
         before.last_seen(Bad::new(severity, claim, summary).kind(kind)).into()
     }

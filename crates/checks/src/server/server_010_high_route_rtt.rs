@@ -123,10 +123,18 @@ fn bad((first, longest, _): &Way<'_>, far: &[Way<'_>], mesh: &Mesh<'_>, long: Du
     };
     let threshold = format!(" (threshold {} ms)", long.as_millis());
     let claim = Claim::new(Verb::HAVE, "a high route RTT", step)
-        .run(Command::new("nats server report routes").flag("--host", &name(in_all.unwrap_or(&first[0]))))
-        .then("if the cluster spans regions, run one cluster per region and connect them with gateways")
+        .run(
+            Command::new("nats server report routes")
+                .flag("--host", &name(in_all.unwrap_or(&first[0]))),
+        )
+        .then(
+            "if the cluster spans regions, run one cluster per region and connect them with \
+             gateways",
+        )
         .detail(Phrase::from(format!("{longest} ms between ")).names(&pair).text(&threshold))
-        .afterwards(Phrase::from("to find the cause, check the network latency between ").names(&pair))
+        .afterwards(
+            Phrase::from("to find the cause, check the network latency between ").names(&pair),
+        )
         .explained_by_any("SERVER_003", in_all.and_then(|id| mesh.seat(id)));
     let listed = || far.iter().take(LISTED);
     let pairs = listed().map(|(pair, rtt, _)| {

@@ -64,7 +64,7 @@ impl RowCheck for ConnectionCountHigh {
             if refused == 0 {
                 let claim =
                     too_many(server, Verb::BE, "near max_connections").detail(used.as_str());
-                let summary = format!("the server has {used} that max_connections allows");
+                let summary = format!("the server is near max_connections: {used}");
                 return Bad::new(Severity::Warning, claim, summary).kind("near");
             }
             let rejected = format!("{used}, {} rejected", words::number(refused));
@@ -82,8 +82,14 @@ fn too_many(server: &Seen<'_, Server>, verb: Verb, what: &str) -> Claim {
     let step = Phrase::from("check whether an application leaks connections to ").subject();
     let claim = Claim::new(verb, what, step)
         .run(Command::new("nats server report connections --host={server}"))
-        .afterwards(Phrase::from("to find the cause, check which applications opened connections to ").subject())
-        .then("if all are needed, raise max_connections and reload, which also applies any other edits to the configuration");
+        .afterwards(
+            Phrase::from("to find the cause, check which applications opened connections to ")
+                .subject(),
+        )
+        .then(
+            "if all are needed, raise max_connections and reload, which also applies any \
+             other edits to the configuration",
+        );
     with_reload(claim, &server.context().id)
 }
 
@@ -93,7 +99,11 @@ fn closed_to_all(server: &Seen<'_, Server>) -> Bad {
         .run(Command::new("nats server request variables --name={server}"))
         .detail("max_connections is 0 or -1")
         .afterwards(find_in_log("maximum connections exceeded"))
-        .then("unless that is intended, remove the setting and reload, which also applies any other edits to the configuration");
-    let summary = "since 2.12.5, a max_connections of 0 or -1 rejects all clients; in earlier versions it meant the default or no limit";
+        .then(
+            "unless that is intended, remove the setting and reload, which also applies any \
+             other edits to the configuration",
+        );
+    let summary = "since 2.12.5, a max_connections of 0 or -1 rejects all clients; in earlier \
+         versions it meant the default or no limit";
     Bad::new(Severity::Warning, with_reload(claim, &server.context().id), summary).kind("nobody")
 }

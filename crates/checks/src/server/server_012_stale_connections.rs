@@ -106,10 +106,9 @@ fn of_clients(trouble: Trouble) -> Bad {
         .text(" drops idle connections");
     let counted = trouble.counted("stale client connection", "stale client connections");
     let claim = Claim::new(Verb::event("closed"), counted.as_str(), step)
-        .run(
-            Command::new("nats server report connections --host={server} --state=closed")
-                .flag("--closed-reason", REASON),
-        )
+        .run(Command::new(
+            "nats server report connections --host={server} --state=closed --closed-reason=stale",
+        ))
         .together("stale client connections");
     let summary =
         format!("the server closed {counted} because the clients stopped answering pings");

@@ -104,18 +104,28 @@ fn broken_claim(faults: &[Fault]) -> Claim {
         .text(", and check store_dir for free space and I/O errors");
     Claim::new(verb, Phrase::from(what).sentence(&assets(faults)), step)
         .run(Command::new("nats server report health --host={server}"))
-        .then("fix the cause and restart the server; if the only replica is damaged, restore the stream from a backup")
+        .then(
+            "fix the cause and restart the server; if the only replica is damaged, restore \
+             the stream from a backup",
+        )
         .together(format!("{what}streams or consumers"))
-        .afterwards(Phrase::from("to find the cause, read what ").subject().text(" logged about ").sentence(&assets(faults)))
+        .afterwards(
+            Phrase::from("to find the cause, read what ")
+                .subject()
+                .text(" logged about ")
+                .sentence(&assets(faults)),
+        )
 }
 
-/// A replica cannot catch up while its group lacks quorum, and has to after a restart.
+/// A replica cannot catch up while storage is full or its group lacks quorum, and has to after a restart.
 fn behind_claim(server: &Seen<'_, Health>, faults: &[Fault]) -> Claim {
     let step = Phrase::from("check whether the replicas on ").subject().text(" are catching up");
     let claim = Claim::new(Verb::BE, Phrase::from("behind on ").sentence(&assets(faults)), step)
         .run(Command::new("nats server report health --host={server}"))
         .together("behind on streams or consumers")
-        .afterwards(find_in_log("Catchup for stream"));
+        .afterwards(find_in_log("Catchup for stream"))
+        .explained_by("JETSTREAM_016", Subject::clone(server.subject()))
+        .explained_by("JETSTREAM_007", Subject::clone(server.subject()));
     let claim = faults.iter().take(SHOWN).fold(claim, |claim, fault| cause(claim, server, fault));
     let lost = neighbours(server).filter(|other| !other.answered());
     let lost = lost.map(|other| Subject::clone(other.subject()));

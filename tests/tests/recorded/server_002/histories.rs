@@ -189,7 +189,7 @@ fn a_mix_ends_when_the_outliers_leave() {
     let recording = cluster(&all).repeat(2, hours(1)).at(1, |epoch| epoch.kill("a3"));
     let judged = judge(&recording, &[]);
     assert_eq!(span(judged.finding(CODE, "A")), (0, None, Some((1, "ended"))));
-    assert_eq!(left(&judged), "left or cut off: a3");
+    assert_eq!(left(&judged), "a3 left or became unreachable");
     // If a remaining server changed its version as well, the mix is cured.
     let all = [("a1", NEW, days(9)), ("a2", OLD, days(90)), ("a3", OLD, days(90))];
     let mut recording = cluster(&all).repeat(2, hours(1)).at(1, |epoch| epoch.kill("a3"));

@@ -191,7 +191,7 @@ fn outliers_that_are_cut_off_end_the_finding_and_are_named() {
     assert_eq!(judged.verdicts(CODE, "A"), ["finding", "unknown(server_silent)", "ok"]);
     let finding = judged.finding(CODE, "A");
     assert_eq!(span(finding), (0, None, Some((2, "ended"))));
-    assert_eq!(because(finding), "cut off: a4, a5");
+    assert_eq!(because(finding), "a4, a5 stopped responding");
     for server in ["A/a4", "A/a5"] {
         let lost = judged.finding("HINT_001", server);
         assert_eq!(lost.details["kind"], "lost");

@@ -111,7 +111,7 @@ fn it_ends_when_the_outlier_leaves() {
     assert_eq!(judged.verdicts(CODE, "A"), ["ok", "finding", "ok"]);
     let finding = judged.finding(CODE, "A");
     assert_eq!(span(finding), (1, Some(0), Some((2, "ended"))));
-    assert_eq!(because(finding), "left or cut off: a3");
+    assert_eq!(because(finding), "a3 left or became unreachable");
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn it_ends_when_the_hung_outlier_is_dropped() {
     assert_eq!(judged.verdicts(CODE, "A"), ["ok", "finding", SILENT, "ok"]);
     let finding = judged.finding(CODE, "A");
     assert_eq!(span(finding), (1, Some(0), Some((3, "ended"))));
-    assert_eq!(because(finding), "cut off: a3");
+    assert_eq!(because(finding), "a3 stopped responding");
 }
 
 #[test]
@@ -133,7 +133,7 @@ fn it_ends_when_only_one_server_is_left() {
     assert_eq!(judged.verdicts(CODE, "A"), ["finding", "finding", "not_applicable"]);
     let finding = judged.finding(CODE, "A");
     assert_eq!(span(finding), (0, None, Some((2, "ended"))));
-    assert_eq!(because(finding), "left or cut off: a2");
+    assert_eq!(because(finding), "a2 left or became unreachable");
 }
 
 #[test]
@@ -147,7 +147,7 @@ fn it_ends_when_the_setting_is_not_compared_any_more() {
     assert_eq!(judged.verdicts(CODE, "A"), ["finding", "ok"]);
     let finding = judged.finding(CODE, "A");
     assert_eq!(span(finding), (0, None, Some((1, "ended"))));
-    assert!(because(finding).contains("not compared any more"), "{}", because(finding));
+    assert!(because(finding).contains("no longer compared"), "{}", because(finding));
 }
 
 #[test]

@@ -16,7 +16,7 @@ fn a_finding_has_the_outlier_its_setting_and_the_duration() {
     let judged = judge(&odd(), &[]);
     let finding = judged.finding(CODE, "A");
     assert_eq!((finding.severity.as_str(), stage(finding)), ("warning", "standing"));
-    assert_eq!(finding.summary, "max_payload is 1 MiB on 2, 8 MiB on 1 (a3)");
+    assert_eq!(finding.summary, "max_payload is 1 MiB on 2 servers, 8 MiB on a3");
     assert_eq!(finding.details["settings"][0]["majority"], 1_048_576);
     assert_eq!(finding.details["settings"][0]["unit"], "bytes");
     assert_eq!(finding.details["outliers"][0]["config_age_s"], 9 * 86_400);
@@ -44,7 +44,7 @@ fn a_silent_server_hides_agreement_but_no_difference() {
     assert_eq!(judged.verdicts(CODE, "A"), ["finding", "finding"]);
     let finding = judged.finding(CODE, "A");
     assert_eq!(finding.details["silent"], json!(["a2"]));
-    assert!(finding.summary.ends_with("; 1 not checked"), "{}", finding.summary);
+    assert!(finding.summary.ends_with("; 1 server was not checked"), "{}", finding.summary);
 }
 
 #[test]

@@ -90,7 +90,8 @@ mod tests {
         ]);
         assert_eq!(
             summary,
-            "the stream configuration changed: max_age from unlimited to 1 day, max_bytes from 1 GiB to unlimited and sealed from false to true"
+            "the stream configuration changed: max_age from unlimited to 1 day, \
+             max_bytes from 1 GiB to unlimited and sealed from false to true"
         );
     }
 }

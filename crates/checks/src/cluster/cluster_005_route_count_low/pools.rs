@@ -66,7 +66,8 @@ pub(super) fn bad(short: &[(Pair, Pool)]) -> Bad {
         .detail(between)
         .afterwards(find_in_logs("Router connection closed"));
     let summary = format!(
-        "{first} and {second} have fewer routes than pool_size, so the accounts on the missing routes are cut off between them"
+        "{first} and {second} have fewer routes than pool_size, so the accounts on the \
+         missing routes are cut off between them"
     );
     Bad::new(Severity::Info, claim, summary)
         .kind("pool")

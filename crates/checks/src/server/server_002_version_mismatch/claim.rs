@@ -8,7 +8,6 @@ use super::Mix;
 use super::finding::Version;
 use super::history::Origin;
 use crate::disagreement::{Stage, who_has_what};
-use crate::server::steps::find_in_logs;
 use crate::verdict::{Claim, Command, Phrase, Verb};
 
 /// Versions with the names of their servers, the most frequent first.
@@ -31,10 +30,17 @@ pub(super) fn claim<'a>(mix: &Mix<'a>, sorted: &[Version<'a>], origin: &Origin) 
     };
     let claim = Claim::new(Verb::HAVE, what, step(&sides, origin))
         .run(Command::new("nats server list"))
-        .then("change one server at a time: put it in lame duck mode, restart it on the target version, and wait until it is healthy")
+        .then(
+            "change one server at a time: put it in lame duck mode, restart it on the \
+             target version, and wait until it is healthy",
+        )
         .run(Command::new("nats server report health"))
         .detail(Phrase::default().sentence(&who_has_what(&sides)))
-        .afterwards(find_in_logs("Starting nats-server"))
+        .afterwards(
+            Phrase::from("to see when each server changed its version, search the server logs of ")
+                .subject()
+                .text(" for \"Starting nats-server\""),
+        )
         .in_part_if_silent(mix.cluster.silent.len());
     if origin.joined.is_empty() {
         claim
@@ -67,7 +73,6 @@ fn step(sides: &Sides<'_>, origin: &Origin) -> Phrase {
             .text(" should run, and move all its servers to it");
     };
     let advice = match (origin.cause, origin.stage) {
-        ("rollback", Stage::Rolling) => "let the rollback finish: ",
         ("rollback", _) => "if the rollback is intended, finish it: ",
         ("upgrade", Stage::Rolling) => "let the upgrade finish: ",
         ("upgrade" | "forgotten", _) => "finish the upgrade: ",

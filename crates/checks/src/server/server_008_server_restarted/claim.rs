@@ -51,5 +51,5 @@ pub(super) fn restarted(
 pub(super) fn read_log(verb: Verb, what: &str) -> Claim {
     let step =
         Phrase::from(format!("read the lines that precede \"{LOGGED}\" in the log of ")).subject();
-    Claim::new(verb, what, step).at_that_time().run(Command::new("nats server info {server}"))
+    Claim::new(verb, what, step).at_that_time().run(Command::new("nats server list --sort=uptime"))
 }

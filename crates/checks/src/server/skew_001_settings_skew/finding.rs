@@ -116,7 +116,8 @@ fn claim(skew: &Skew<'_>, stage: Stage) -> Claim {
         return claim;
     };
     let reload = Phrase::from("if ").name(server).text(
-        " is wrong, correct its configuration and reload it; this applies all edits to the file, and some settings need a restart",
+        " is wrong, correct its configuration and reload it; this applies all edits to \
+         the file, and some settings need a restart",
     );
     with_reload(claim.then(reload), id)
 }

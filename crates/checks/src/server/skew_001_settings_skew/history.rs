@@ -96,7 +96,8 @@ impl History {
             Some(values.iter().all(same))
         })?;
         if left.is_empty() {
-            let because = "the setting is no longer compared, because a server runs another version or has the feature disabled";
+            let because = "the setting is no longer compared, because a server runs another \
+                           version or has the feature disabled";
             return Some(because.to_owned());
         }
         Some(self.group.how_they_left(&left))

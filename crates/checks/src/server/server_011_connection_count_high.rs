@@ -1,4 +1,4 @@
-//! `SERVER_011`: a server is near or at max_connections.
+//! `SERVER_011`: a server is near or at `max_connections`.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::connection::closed;

@@ -1,4 +1,4 @@
-//! `SERVER_017`: most of max_file_store is reserved by streams.
+//! `SERVER_017`: most of `max_file_store` is reserved by streams.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};

@@ -2,7 +2,7 @@
 
 use crate::verdict::{Claim, Command, Phrase};
 
-/// Length of a server ID, which is a public NKey.
+/// Length of a server ID.
 const ID_LENGTH: usize = 56;
 
 /// Sends the reader to a text that nats-server logs, where the subject is a server.

@@ -221,7 +221,8 @@ fn summary(skew: &Skew<'_>, stage: Stage) -> String {
     match skew.cluster.silent.len() {
         0 => {}
         count => {
-            parts.push(format!("{} not checked", words::count(count, "server was", "servers were")))
+            parts
+                .push(format!("{} not checked", words::count(count, "server was", "servers were")));
         }
     }
     parts.join("; ")

@@ -1,4 +1,4 @@
-//! `CONSUMER_001`: a consumer has a replica that its leader does not hear.
+//! `CONSUMER_001`: a consumer replica is offline or unresponsive.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Consumer;
@@ -13,7 +13,7 @@ use crate::verdict::Judging;
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_001",
     slug: "consumer-replica-offline",
-    title: "a consumer has a replica that its leader does not hear",
+    title: "a consumer replica is offline or unresponsive",
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&SILENT_AFTER, &YOUNG],

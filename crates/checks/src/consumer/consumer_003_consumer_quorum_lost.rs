@@ -1,4 +1,4 @@
-//! `CONSUMER_003`: a consumer has lost its quorum or its leader.
+//! `CONSUMER_003`: a consumer has lost quorum or has no leader.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Consumer;
@@ -14,7 +14,7 @@ use crate::verdict::Judging;
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_003",
     slug: "consumer-quorum-lost",
-    title: "a consumer has lost its quorum or its leader",
+    title: "a consumer has lost quorum or has no leader",
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&SILENT_AFTER],

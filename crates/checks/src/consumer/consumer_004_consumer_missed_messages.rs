@@ -1,4 +1,4 @@
-//! `CONSUMER_004`: a stream dropped messages that a consumer had not read.
+//! `CONSUMER_004`: a stream removed messages before a consumer received them.
 
 use nats_hindsight_model::rows::tables::{
     Consumer, JetStream, Stream, consumer, jetstream, stream,
@@ -9,12 +9,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, idle_ms, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb, millis_between};
+use crate::words::quantity;
 
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_004",
     slug: "consumer-missed-messages",
-    title: "a stream dropped messages that a consumer had not read",
+    title: "a stream removed messages before a consumer received them",
     severity: Severity::Critical,
     category: "Consistency",
     thresholds: &[&NEAR, &IN_USE],
@@ -26,11 +27,16 @@ pub(super) static CHECK: Check = Check {
 static NEAR: Threshold = Threshold::percent(
     "near",
     90,
-    "share of a limit from which on the stream drops messages by itself",
+    "share of a limit at which a stream is assumed to discard messages",
 );
 
-static IN_USE: Threshold =
-    Threshold::seconds("in_use", 3600, "a consumer that delivered within this time is in use");
+static IN_USE: Threshold = Threshold::seconds(
+    "in_use",
+    3600,
+    "time after its last delivery for which a consumer counts as in use",
+);
+
+const MISSED: &str = "missed messages";
 
 struct ConsumerMissedMessages;
 
@@ -81,6 +87,7 @@ impl RowCheck for ConsumerMissedMessages {
         // A purge moves consumers to the new first message. Expiry leaves them where they were.
         let has_expired = passed_over > 0 && may_have_expired(&stream)?;
         if !has_expired && !drops_by_itself(&stream, at.settings.count(&NEAR))? {
+            at.measure(seen.subject(), Reading::count(MISSED, 0));
             return Ok(Outcome::Ok);
         }
         let is_filtered = !row.get(consumer::FILTER)?.is_empty()
@@ -94,6 +101,7 @@ impl RowCheck for ConsumerMissedMessages {
         } else {
             passed_over
         };
+        at.measure(seen.subject(), Reading::count(MISSED, missed));
         if missed == 0 {
             return Ok(Outcome::Ok);
         }
@@ -102,14 +110,20 @@ impl RowCheck for ConsumerMissedMessages {
 }
 
 fn missed_messages(missed: u64, seen: &Seen<'_, Consumer>) -> Bad {
-    let step = Phrase::from("speed up the programs that read from ")
+    let step = Phrase::from("speed up or add clients of ")
         .subject()
         .text(", or raise the limits of the stream");
-    let claim = Claim::new(Verb::HAVE, "missed messages", step)
-        .detail(format!("{missed} were dropped unread"));
+    let messages = quantity(missed, "message", "messages");
+    let claim = Claim::new(Verb::state("missed", "missed", "missed"), "messages", step)
+        .run(Command::new("nats consumer info {stream} {consumer}"))
+        .then("check which limit removes the messages: max_msgs, max_bytes, max_age or a per-message TTL")
+        .run(Command::new("nats stream info {stream}"))
+        .detail(format!("{messages} removed by stream limits before delivery"))
+        .afterwards(Phrase::from("to find the cause, check for slow or stopped clients of ").subject());
     // Where a stream keeps messages only until they are read, its limit is the fault.
     let cause = |code| Some((code, seen.stream_subject()?));
-    let summary = format!("the stream dropped {missed} messages that it had not read");
+    let summary =
+        format!("the limits of the stream removed {messages} before the consumer delivered them");
     let columns = [stream::FIRST_SEQ.declared(), stream::MESSAGES.declared()];
     Bad::new(Severity::Critical, claim, summary)
         .detail("missed", missed)

@@ -1,4 +1,4 @@
-//! `CONSUMER_005`: a consumer stands behind the end of its stream.
+//! `CONSUMER_005`: a consumer is ahead of its stream.
 
 use nats_hindsight_model::rows::tables::{Consumer, Stream, consumer, jetstream, stream};
 use nats_hindsight_model::rows::{Declared, Row};
@@ -6,12 +6,13 @@ use nats_hindsight_model::rows::{Declared, Row};
 use crate::check::Check;
 use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, idle_ms, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Suspicion, Verb};
+use crate::words::number;
 
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_005",
     slug: "consumer-ahead-of-stream",
-    title: "a consumer stands behind the end of its stream",
+    title: "a consumer is ahead of its stream",
     severity: Severity::Critical,
     category: "Consistency",
     scan: scan::<ConsumerAheadOfStream>(),
@@ -39,17 +40,21 @@ impl RowCheck for ConsumerAheadOfStream {
         stream::MESSAGES.declared(),
     ];
 
-    fn judge(seen: &Seen<'_, Consumer>, past: &mut Option<u64>, _: &Judging<'_>) -> Judged {
+    fn judge(seen: &Seen<'_, Consumer>, past: &mut Option<u64>, at: &Judging<'_>) -> Judged {
         let (row, stream) = (seen.row()?, seen.stream()?);
         let (place, last) = (row.get(consumer::DELIVERED_SEQ)?, stream.get(stream::LAST_SEQ)?);
         let before = past.take();
+        let has_delivered = row.get(consumer::DELIVERED).is_ok_and(|delivered| delivered > 0);
+        let ahead = if has_delivered { place.saturating_sub(last) } else { 0 };
+        at.measure(seen.subject(), Reading::count("sequences ahead of the stream", ahead));
         // A consumer that starts at a later message stands there before it delivers anything.
         if place <= last || row.get(consumer::DELIVERED)? == 0 || is_delivering(&row) {
             return Ok(Outcome::Ok);
         }
         *past = Some(place);
+        let (at_sequence, end) = (number(place), number(last));
         if before != Some(place) && !is_empty(&stream)? {
-            let what = format!("at sequence {place}, ahead of a stream that ends at {last}");
+            let what = format!("at sequence {at_sequence}, ahead of a stream that ends at {end}");
             let proof = "run `nats consumer info`, and `nats stream info` after it; the stream may have grown in between";
             return Err(Hidden::from(Reason::FirstEpoch).suspecting(Suspicion::new(
                 Verb::BE,
@@ -57,11 +62,18 @@ impl RowCheck for ConsumerAheadOfStream {
                 proof,
             )));
         }
-        let step = Phrase::from("make ").subject().text(" anew, or it skips new messages");
+        let step = Phrase::from("save the configuration of ")
+            .subject()
+            .text(" and recreate the consumer, or it may skip new messages");
         let claim = Claim::new(Verb::BE, "ahead of its stream", step)
-            .detail(format!("at {place}, the stream ends at {last}"))
-            .then("find out how the stream lost its messages: a container without a volume?");
-        let summary = format!("it delivered up to message {place}, and the stream ends at {last}");
+            .run(Command::new("nats consumer info {stream} {consumer} --json"))
+            .then("find out how the stream lost messages, for example through a store_dir that is not on a persistent volume")
+            .run(Command::new("nats stream info {stream}"))
+            .detail(format!("delivered up to sequence {at_sequence}, last sequence of the stream {end}"))
+            .afterwards("to find the cause, search the server logs for \"Starting restore for stream\"");
+        let summary = format!(
+            "the consumer has delivered up to stream sequence {at_sequence}, but the stream ends at {end}"
+        );
         let columns = [stream::LAST_SEQ.declared(), stream::MESSAGES.declared()];
         Bad::new(Severity::Critical, claim, summary)
             .detail("ahead", place - last)

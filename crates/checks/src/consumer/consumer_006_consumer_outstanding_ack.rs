@@ -1,4 +1,4 @@
-//! `CONSUMER_006`: a consumer waits for more acknowledgements than its owner allows.
+//! `CONSUMER_006`: a consumer has reached its outstanding-ack-critical threshold.
 
 use nats_hindsight_model::rows::Column;
 use nats_hindsight_model::rows::tables::{Consumer, consumer};
@@ -12,7 +12,7 @@ use crate::report::Severity;
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_006",
     slug: "consumer-outstanding-ack",
-    title: "a consumer waits for more acknowledgements than its owner allows",
+    title: "a consumer has reached its outstanding-ack-critical threshold",
     severity: Severity::Critical,
     category: "Saturation",
     scan: scan::<Watched<Most<ConsumerOutstandingAck>>>(),
@@ -25,7 +25,7 @@ struct ConsumerOutstandingAck;
 impl Number for ConsumerOutstandingAck {
     const KEY: &'static Key = &monitor::OUTSTANDING_ACK;
     const COLUMN: Column<Consumer, u64> = consumer::ACK_PENDING;
-    const WHAT: &'static str = "unacknowledged messages";
+    const WHAT: (&'static str, &'static str) = ("outstanding ack", "outstanding acks");
     const STEP: [&'static str; 2] =
-        ["check that the programs that read from ", " acknowledge what they have done"];
+        ["check that the clients of ", " ack every message that they process"];
 }

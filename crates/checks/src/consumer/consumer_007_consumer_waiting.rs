@@ -1,4 +1,4 @@
-//! `CONSUMER_007`: more clients wait for a consumer than its owner allows.
+//! `CONSUMER_007`: a consumer has reached its waiting-critical threshold.
 
 use nats_hindsight_model::rows::Column;
 use nats_hindsight_model::rows::tables::{Consumer, consumer};
@@ -12,7 +12,7 @@ use crate::report::Severity;
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_007",
     slug: "consumer-waiting",
-    title: "more clients wait for a consumer than its owner allows",
+    title: "a consumer has reached its waiting-critical threshold",
     severity: Severity::Critical,
     category: "Saturation",
     scan: scan::<Watched<Most<ConsumerWaiting>>>(),
@@ -25,7 +25,9 @@ struct ConsumerWaiting;
 impl Number for ConsumerWaiting {
     const KEY: &'static Key = &monitor::WAITING;
     const COLUMN: Column<Consumer, u64> = consumer::WAITING;
-    const WHAT: &'static str = "waiting requests";
-    const STEP: [&'static str; 2] =
-        ["find the programs that read from ", " and ask again before they have an answer"];
+    const WHAT: (&'static str, &'static str) = ("waiting pull", "waiting pulls");
+    const STEP: [&'static str; 2] = [
+        "check whether the clients of ",
+        " send new pull requests before earlier ones are answered or expire",
+    ];
 }

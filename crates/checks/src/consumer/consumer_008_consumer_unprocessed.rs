@@ -1,4 +1,4 @@
-//! `CONSUMER_008`: more messages wait for a consumer than its owner allows.
+//! `CONSUMER_008`: a consumer has reached its unprocessed-critical threshold.
 
 use nats_hindsight_model::rows::Column;
 use nats_hindsight_model::rows::tables::{Consumer, consumer};
@@ -12,7 +12,7 @@ use crate::report::Severity;
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_008",
     slug: "consumer-unprocessed",
-    title: "more messages wait for a consumer than its owner allows",
+    title: "a consumer has reached its unprocessed-critical threshold",
     severity: Severity::Critical,
     category: "Saturation",
     scan: scan::<Watched<Most<ConsumerUnprocessed>>>(),
@@ -25,7 +25,8 @@ struct ConsumerUnprocessed;
 impl Number for ConsumerUnprocessed {
     const KEY: &'static Key = &monitor::UNPROCESSED;
     const COLUMN: Column<Consumer, u64> = consumer::PENDING;
-    const WHAT: &'static str = "waiting messages";
+    const WHAT: (&'static str, &'static str) = ("unprocessed message", "unprocessed messages");
+    const CAUSES: &'static [&'static str] = &["HINT_012", "OPT_SYS_003"];
     const STEP: [&'static str; 2] =
-        ["check the programs that read from ", ", or start more of them"];
+        ["check that the clients of ", " are running, and add more if they cannot keep up"];
 }

@@ -1,4 +1,4 @@
-//! `CONSUMER_009`: a consumer has delivered nothing for longer than its owner allows.
+//! `CONSUMER_009`: a consumer has had no delivery within its last-delivery-critical threshold.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::Column;
@@ -13,7 +13,7 @@ use crate::report::Severity;
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_009",
     slug: "consumer-last-delivery",
-    title: "a consumer has delivered nothing for longer than its owner allows",
+    title: "a consumer has had no delivery within its last-delivery-critical threshold",
     severity: Severity::Critical,
     category: "Health",
     scan: scan::<Watched<Longest<ConsumerLastDelivery>>>(),
@@ -26,5 +26,6 @@ struct ConsumerLastDelivery;
 impl Event for ConsumerLastDelivery {
     const KEY: &'static Key = &monitor::LAST_DELIVERY;
     const AT: Column<Consumer, Timestamp> = consumer::DELIVERED_AT;
-    const WHAT: &'static str = "deliveries";
+    const WHAT: &'static str = "delivery";
+    const READING: &'static str = "time since the last delivery";
 }

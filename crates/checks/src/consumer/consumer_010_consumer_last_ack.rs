@@ -1,4 +1,4 @@
-//! `CONSUMER_010`: nothing was acknowledged to a consumer for longer than its owner allows.
+//! `CONSUMER_010`: a consumer has had no ack within its last-ack-critical threshold.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::Column;
@@ -13,7 +13,7 @@ use crate::report::Severity;
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_010",
     slug: "consumer-last-ack",
-    title: "nothing was acknowledged to a consumer for longer than its owner allows",
+    title: "a consumer has had no ack within its last-ack-critical threshold",
     severity: Severity::Critical,
     category: "Health",
     scan: scan::<Watched<Longest<ConsumerLastAck>>>(),
@@ -26,5 +26,6 @@ struct ConsumerLastAck;
 impl Event for ConsumerLastAck {
     const KEY: &'static Key = &monitor::LAST_ACK;
     const AT: Column<Consumer, Timestamp> = consumer::ACKED_AT;
-    const WHAT: &'static str = "acknowledgements";
+    const WHAT: &'static str = "ack";
+    const READING: &'static str = "time since the last ack";
 }

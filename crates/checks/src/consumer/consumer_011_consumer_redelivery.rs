@@ -1,4 +1,4 @@
-//! `CONSUMER_011`: a consumer delivers more messages again than its owner allows.
+//! `CONSUMER_011`: a consumer has reached its redelivery-critical threshold.
 
 use nats_hindsight_model::rows::Column;
 use nats_hindsight_model::rows::tables::{Consumer, consumer};
@@ -12,7 +12,7 @@ use crate::report::Severity;
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_011",
     slug: "consumer-redelivery",
-    title: "a consumer delivers more messages again than its owner allows",
+    title: "a consumer has reached its redelivery-critical threshold",
     severity: Severity::Critical,
     category: "Errors",
     scan: scan::<Watched<Most<ConsumerRedelivery>>>(),
@@ -25,6 +25,7 @@ struct ConsumerRedelivery;
 impl Number for ConsumerRedelivery {
     const KEY: &'static Key = &monitor::REDELIVERY;
     const COLUMN: Column<Consumer, u64> = consumer::REDELIVERED;
-    const WHAT: &'static str = "repeated deliveries";
-    const STEP: [&'static str; 2] = ["look at the errors of the programs that read from ", ""];
+    const WHAT: (&'static str, &'static str) = ("redelivered message", "redelivered messages");
+    const STEP: [&'static str; 2] =
+        ["check whether the clients of ", " fail, nak, or take longer than ack_wait"];
 }

@@ -1,19 +1,20 @@
-//! `CONSUMER_012`: a consumer has no pinned client, and its owner wants one.
+//! `CONSUMER_012`: a consumer has no pinned client although its metadata requires one.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Consumer, PriorityGroup, consumer, priority};
 use smol_str::SmolStr;
 
+use super::limits::CLIENT_LOGS;
 use crate::check::Check;
 use crate::kit::monitor::{self, Key, Watch, Watched};
 use crate::kit::{Bad, Judged, ON_CONSUMERS, Outcome, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "CONSUMER_012",
     slug: "consumer-pinned",
-    title: "a consumer has no pinned client, and its owner wants one",
+    title: "a consumer has no pinned client although its metadata requires one",
     severity: Severity::Critical,
     category: "Consistency",
     scan: scan::<Watched<ConsumerPinned>>(),
@@ -45,11 +46,16 @@ impl Watch for ConsumerPinned {
             if !seen.attendance().has_reached(&row.get(consumer::LEADER)?, (2, 11, 0)) {
                 return Ok(Outcome::NotApplicable);
             }
-            let step =
-                Phrase::from("make ").subject().text(" anew with the policy `pinned_client`");
-            let claim = Claim::new(Verb::HAVE, "no pinned clients", step)
-                .detail("its policy does not pin any");
-            let summary = "its owner wants pinned clients, and its policy does not pin any";
+            let step = Phrase::from("recreate ")
+                .subject()
+                .text(" with priority_policy pinned_client, or remove io.nats.monitor.pinned");
+            let claim = Claim::new(Verb::DO_NOT, "use priority_policy pinned_client", step)
+                .run(Command::new("nats consumer info {stream} {consumer} --json"))
+                .detail("required by io.nats.monitor.pinned")
+                .afterwards(
+                    Phrase::from("to find the cause, check who created or edited ").subject(),
+                );
+            let summary = "io.nats.monitor.pinned is true, but the priority_policy of the consumer is not pinned_client";
             return Bad::new(Severity::Critical, claim, summary).kind("policy").into();
         }
         let mut groups = Vec::new();
@@ -61,10 +67,18 @@ impl Watch for ConsumerPinned {
         if groups.is_empty() {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("start the programs that read from ").subject();
+        let step = Phrase::from("check that the clients of ")
+            .subject()
+            .text(" are running and pull from each priority group");
+        let of = if groups.len() == 1 { "priority group " } else { "priority groups " };
         let claim = Claim::new(Verb::HAVE, "no pinned client", step)
-            .detail(Phrase::from("in group ").names(&groups));
-        let summary = format!("nobody reads for {}", groups.join(", "));
+            .run(Command::new("nats consumer info {stream} {consumer}"))
+            .detail(Phrase::from(of).names(&groups).text(" (io.nats.monitor.pinned is true)"))
+            .afterwards(Phrase::from(CLIENT_LOGS).subject());
+        let summary = format!(
+            "io.nats.monitor.pinned is true, but no client is pinned in {of}{}",
+            groups.join(", ")
+        );
         Bad::new(Severity::Critical, claim, summary)
             .kind("client")
             .detail("groups", groups.iter().map(SmolStr::as_str).collect::<Vec<_>>())

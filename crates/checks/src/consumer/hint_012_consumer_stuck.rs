@@ -1,4 +1,4 @@
-//! `HINT_012`: messages and clients wait for each other, and a consumer delivers nothing.
+//! `HINT_012`: a consumer delivers nothing although messages and clients are waiting.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
@@ -8,16 +8,19 @@ use smol_str::SmolStr;
 use crate::check::Check;
 use crate::kit::{
     Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen, consumer_clock,
-    is_idle, scan,
+    is_idle, scan, unprocessed,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb, millis_between};
+use crate::verdict::{
+    Claim, Command, Judging, Phrase, Reading, Reason, Suspicion, Verb, millis_between,
+};
+use crate::words::duration_ms;
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_012",
     slug: "consumer-stuck",
-    title: "messages and clients wait, and a consumer delivers nothing",
+    title: "a consumer delivers nothing although messages and clients are waiting",
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&STUCK_FOR],
@@ -26,8 +29,11 @@ pub(super) static CHECK: Check = Check {
     ..ON_CONSUMERS
 };
 
-static STUCK_FOR: Threshold =
-    Threshold::seconds("stuck_for", 30, "a consumer that delivers nothing for so long is stuck");
+static STUCK_FOR: Threshold = Threshold::seconds(
+    "stuck_for",
+    30,
+    "time without a delivery after which a consumer counts as stuck",
+);
 
 /// Number of the columns that are evidence. The others are read only for a single epoch.
 const CITED: usize = 11;
@@ -76,6 +82,9 @@ impl RowCheck for ConsumerStuck {
         // A server without a cluster names no leader.
         let leader = row.get(consumer::LEADER).unwrap_or_default();
         let delivered = row.get(consumer::DELIVERED)?;
+        if let Ok(pending) = row.get(consumer::PENDING) {
+            at.measure(seen.subject(), Reading::count("unprocessed messages", pending));
+        }
         let before = past.take();
         let (is_first, heard) = (before.is_none(), before.as_ref().map(|before| before.at));
         let stood =
@@ -113,8 +122,7 @@ fn not_stuck(seen: &Seen<'_, Consumer>, row: &Row<'_, Consumer>, at: &Judging<'_
     }
     let is_backlog = at.context.previous.is_none() && pending >= LARGE_BACKLOG;
     if is_backlog && is_unattended(row) && !row.get(consumer::PAUSED).unwrap_or_default() {
-        let what =
-            format!("{pending} unprocessed messages, no waiting client and no recent delivery");
+        let what = format!("{}, no waiting client and no recent delivery", unprocessed(pending));
         let suspicion = Suspicion::new(Verb::HAVE, what, SECOND_LOOK);
         return Err(Hidden::from(Reason::FirstEpoch).suspecting(suspicion));
     }
@@ -133,22 +141,27 @@ fn is_unattended(row: &Row<'_, Consumer>) -> bool {
 /// What one epoch shows of a consumer that is stuck: its last delivery is old, although messages and clients wait.
 fn may_be_stuck(row: &Row<'_, Consumer>, at: &Judging<'_>) -> Option<Suspicion> {
     let pending = row.get(consumer::PENDING).ok()?;
-    let what =
-        format!("{pending} unprocessed messages and waiting clients, but no recent delivery");
+    let what = format!("{} and waiting clients, but no recent delivery", unprocessed(pending));
     let is_suspect = is_wanted(row).ok()? && is_idle(row, at.settings.millis(&STUCK_FOR));
     is_suspect.then(|| Suspicion::new(Verb::HAVE, what, SECOND_LOOK))
 }
 
-fn stuck(waiting: u64, seconds: i64) -> Bad {
-    let step = Phrase::from("let the leader of ")
+fn stuck(pending: u64, seconds: i64) -> Bad {
+    let step = Phrase::from("confirm that the last delivered sequence of ")
         .subject()
-        .text(" step down: `nats consumer cluster step-down`");
+        .text(" does not advance");
+    let (time, pending) = (duration_ms(seconds.saturating_mul(1000)), unprocessed(pending));
     let claim = Claim::new(Verb::BE, "stuck", step)
-        .detail(format!("{waiting} messages wait, and so do its clients"))
-        .concluded("it could deliver and did not, for several epochs")
-        .then("keep this recording for a bug report");
-    let summary =
-        format!("it delivered nothing for {seconds} s, while messages and clients waited");
+        .run(Command::new("nats consumer info {stream} {consumer}"))
+        .then("elect a new consumer leader. This needs more than one replica, and pauses delivery for a few seconds")
+        .run(Command::new("nats consumer cluster step-down {stream} {consumer}").changing())
+        .then("keep this recording for a bug report to nats-server")
+        .detail(format!("no delivery for {time}, despite waiting clients and {pending}"))
+        .afterwards("to find the cause, search the server logs for \"new consumer leader\" and \"NO quorum\"")
+        .concluded("in consecutive snapshots, messages and clients were waiting and the delivered count did not change");
+    let summary = format!(
+        "the consumer delivered nothing for {time}, although it had waiting clients and {pending}"
+    );
     Bad::new(Severity::Critical, claim, summary).detail("still_s", seconds)
 }
 

@@ -1,4 +1,4 @@
-//! What the checks on the limits of owners share: each compares one number of a consumer, or the time since
+//! What the checks on thresholds in the metadata of consumers share: each compares one number of a consumer, or the time since
 //! something last happened.
 
 use std::marker::PhantomData;
@@ -9,16 +9,24 @@ use nats_hindsight_model::rows::{Column, Declared, Row};
 
 use crate::kit::monitor::{Key, Watch};
 use crate::kit::{Bad, Hidden, Judged, Outcome, Seen, consumer_clock};
-use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
-use crate::words::no_less_than;
+use crate::report::{Severity, Subject};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb, millis_between};
+use crate::words;
+use crate::words::{no_less_than, quantity};
+
+const INFO: &str = "nats consumer info {stream} {consumer}";
+
+/// Servers log nothing about clients that are slow or gone.
+pub(super) const CLIENT_LOGS: &str = "to find the cause, read the logs of the clients of ";
 
 /// A number that is critical from a limit on.
 pub(super) trait Number: 'static {
     const KEY: &'static Key;
     const COLUMN: Column<Consumer, u64>;
-    /// What there is too much of.
-    const WHAT: &'static str;
+    /// What is counted, in the singular and the plural.
+    const WHAT: (&'static str, &'static str);
+    /// The checks whose finding about the same consumer explains it.
+    const CAUSES: &'static [&'static str] = &[];
     /// What to do, before and behind the name of the consumer.
     const STEP: [&'static str; 2];
 }
@@ -33,16 +41,23 @@ impl<N: Number> Watch for Most<N> {
     const COLUMNS: &'static [&'static Declared] =
         &[N::COLUMN.declared(), consumer::METADATA.declared()];
 
-    fn judge(seen: &Seen<'_, Consumer>, limit: u64, (): &mut (), _: &Judging<'_>) -> Judged {
+    fn judge(seen: &Seen<'_, Consumer>, limit: u64, (): &mut (), at: &Judging<'_>) -> Judged {
         let number = seen.get(N::COLUMN)?;
+        let (one, many) = N::WHAT;
+        at.measure(seen.subject(), N::KEY.reading(many, number, limit));
         if number < limit {
             return Ok(Outcome::Ok);
         }
         let [before, behind] = N::STEP;
         let step = Phrase::from(before).subject().text(behind);
-        let claim = Claim::new(Verb::HAVE, format!("too many {}", N::WHAT), step)
-            .detail(format!("{number}, critical from {limit} on"));
-        let summary = format!("{number} {}; its owner calls {limit} critical", N::WHAT);
+        let set = N::KEY.set_to(limit);
+        let claim = Claim::new(Verb::HAVE, format!("too many {many}"), step)
+            .run(Command::new(INFO))
+            .detail(format!("{} ({set})", words::number(number)))
+            .afterwards(Phrase::from(CLIENT_LOGS).subject());
+        let own = || Subject::clone(seen.subject());
+        let claim = N::CAUSES.iter().fold(claim, |claim, code| claim.explained_by(code, own()));
+        let summary = format!("the consumer has {}, and {set}", quantity(number, one, many));
         Bad::new(Severity::Critical, claim, summary).detail("limit", limit).into()
     }
 }
@@ -55,8 +70,10 @@ pub(super) trait Event: 'static {
     const KEY: &'static Key;
     /// When it last happened.
     const AT: Column<Consumer, Timestamp>;
-    /// What it is.
+    /// What it is, in the singular.
     const WHAT: &'static str;
+    /// The name of the time since then.
+    const READING: &'static str;
 }
 
 /// Watches the time since something last happened.
@@ -92,7 +109,7 @@ impl<E: Event> Watch for Longest<E> {
         seen: &Seen<'_, Consumer>,
         limit_ns: u64,
         past: &mut Option<Place>,
-        _: &Judging<'_>,
+        at: &Judging<'_>,
     ) -> Judged {
         let (row, limit_ms) =
             (seen.row()?, i64::try_from(limit_ns / 1_000_000).unwrap_or(i64::MAX));
@@ -113,9 +130,11 @@ impl<E: Event> Watch for Longest<E> {
             Some(last) => millis_between(last, now),
             None => at_least(seen, &row, now)?,
         };
+        let silent_ns = u64::try_from(silent_ms).unwrap_or(0).saturating_mul(1_000_000);
+        at.measure(seen.subject(), E::KEY.reading(E::READING, silent_ns, limit_ns));
         if silent_ms >= limit_ms {
             let messages = row.get(consumer::PENDING)?.saturating_add(counts[2]);
-            return too_long::<E>(messages, (silent_ms, limit_ms), last.is_some()).into();
+            return too_long::<E>(messages, (silent_ms, limit_ns), last.is_some()).into();
         }
         // What happened before a restart may be forgotten.
         if last.is_some() || has_moved { Ok(Outcome::Ok) } else { Err(Reason::Settling.into()) }
@@ -143,18 +162,30 @@ fn at_least(
     Ok([leads, runs].into_iter().flatten().fold(created, i64::min))
 }
 
-fn too_long<E: Event>(messages: u64, (silent_ms, limit_ms): (i64, i64), is_exact: bool) -> Bad {
-    let step = if messages > 0 {
-        "check the programs that read from it: messages wait"
+fn too_long<E: Event>(messages: u64, (silent_ms, limit_ns): (i64, u64), is_exact: bool) -> Bad {
+    let (step, afterwards) = if messages > 0 {
+        let step = Phrase::from("check that the clients of ")
+            .subject()
+            .text(" are running and ack their messages");
+        (step, Phrase::from(CLIENT_LOGS).subject())
     } else {
-        "check the programs that publish: no message waits"
+        let step =
+            Phrase::from("check the publishers, because no message is waiting for ").subject();
+        (step, "to find the cause, read the logs of the publishers".into())
     };
-    let time = no_less_than(silent_ms);
-    let time = if is_exact { time } else { format!("at least {time}") };
-    let claim = Claim::new(Verb::HAVE, format!("no {} for too long", E::WHAT), step)
-        .detail(format!("{time}, critical from {} on", no_less_than(limit_ms)));
-    let summary = format!("the last of its {} was {time} ago; {messages} messages wait", E::WHAT);
+    let (what, time, set) = (E::WHAT, no_less_than(silent_ms), E::KEY.set_to(limit_ns));
+    let last = if is_exact {
+        format!("last {what} {time} ago")
+    } else {
+        format!("no {what} for at least {time}")
+    };
+    let claim = Claim::new(Verb::HAVE, format!("no recent {what}"), step)
+        .run(Command::new(INFO))
+        .detail(format!("{last} ({set})"))
+        .afterwards(afterwards);
+    let waiting = quantity(messages, "message is", "messages are");
+    let summary = format!("{last} ({set}); {waiting} unprocessed or waiting for an ack");
     Bad::new(Severity::Critical, claim, summary)
         .detail("silent_s", silent_ms / 1000)
-        .detail("limit_s", limit_ms / 1000)
+        .detail("limit_s", limit_ns / 1_000_000_000)
 }

@@ -2,6 +2,7 @@
 //! that answers it, so only their sum says what clients do.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::Declared;
@@ -10,7 +11,7 @@ use smol_str::SmolStr;
 
 use crate::kit::{Bad, Counter, Hidden, Seen};
 use crate::report::{Severity, Subject};
-use crate::verdict::{Claim, Reason, millis_between};
+use crate::verdict::{Claim, Judging, Reading, Reason, millis_between};
 
 /// The columns that tell them.
 pub(super) const COLUMNS: &[&Declared] = &[
@@ -20,6 +21,20 @@ pub(super) const COLUMNS: &[&Declared] = &[
     server::JS_API_TOTAL.declared(),
     server::JS_API_ERRORS.declared(),
 ];
+
+/// Shows `api.total` and `api.errors` of each account.
+pub(super) const BY_ACCOUNT: &str = "nats server request jetstream --accounts";
+
+/// Shows each request of an account with its client and its response.
+pub(super) const ADVISORIES: &str = "nats events --js-advisory";
+
+/// Notes a reading of the cluster of these servers.
+pub(super) fn measure(servers: &[Seen<'_, Server>], reading: Reading, at: &Judging<'_>) {
+    if let Some(Subject::Server { cluster, .. }) = servers.first().map(|server| &**server.subject())
+    {
+        at.measure(&Arc::new(Subject::Cluster { cluster: cluster.clone() }), reading);
+    }
+}
 
 /// The counters of a server, and the time of its reply.
 struct Counters {

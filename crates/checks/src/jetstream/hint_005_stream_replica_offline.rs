@@ -1,4 +1,4 @@
-//! `HINT_005`: a stream has a replica that its leader does not hear.
+//! `HINT_005`: a stream replica is offline or unresponsive.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Stream;
@@ -13,7 +13,7 @@ use crate::verdict::Judging;
 pub(super) static CHECK: Check = Check {
     code: "HINT_005",
     slug: "stream-replica-offline",
-    title: "a stream has a replica that its leader does not hear",
+    title: "a stream replica is offline or unresponsive",
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&SILENT_AFTER, &YOUNG],
@@ -31,6 +31,6 @@ impl RowCheck for StreamReplicaOffline {
     const TOLD_BY: &'static [&'static str] = &["JETSTREAM_008"];
 
     fn judge(seen: &Seen<'_, Stream>, lead: &mut Lead, at: &Judging<'_>) -> Judged {
-        silent_member(seen, lead, at)
+        silent_member(seen, lead, at).map(|outcome| outcome.same_as("JETSTREAM_023"))
     }
 }

@@ -1,18 +1,20 @@
-//! `HINT_009`: a stream lost its newest messages.
+//! `HINT_009`: a stream lost its most recent messages.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
+use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::jetstream::origin::has_foreign_sequence;
 use crate::kit::{Bad, Hidden, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Suspicion, Verb};
+use crate::words::{number, quantity};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_009",
     slug: "stream-went-back",
-    title: "a stream lost its newest messages",
+    title: "a stream lost its most recent messages",
     severity: Severity::Critical,
     category: "Consistency",
     scan: scan::<StreamWentBack>(),
@@ -22,12 +24,19 @@ pub(super) static CHECK: Check = Check {
 
 struct StreamWentBack;
 
-/// The highest last sequence of a stream, and which stream it was. Servers before 2.9.7 do not tell that.
-type Highest = Option<(Option<Identity>, u64)>;
+/// The highest last sequence of a stream.
+#[derive(PartialEq)]
+struct Highest {
+    sequence: u64,
+    /// Which stream it was. Servers before 2.9.7 do not report that.
+    identity: Option<Identity>,
+    /// The process that had it, if the stream is on one server.
+    process: Option<SmolStr>,
+}
 
 impl RowCheck for StreamWentBack {
     type Table = Stream;
-    type Past = Highest;
+    type Past = Option<Highest>;
     const COLUMNS: &'static [&'static Declared] = &[
         stream::CREATED.declared(),
         stream::RAFT_GROUP.declared(),
@@ -38,47 +47,98 @@ impl RowCheck for StreamWentBack {
         stream::REPLICAS.declared(),
     ];
 
-    fn judge(stream: &Seen<'_, Stream>, highest: &mut Highest, _: &Judging<'_>) -> Judged {
+    fn judge(stream: &Seen<'_, Stream>, highest: &mut Option<Highest>, at: &Judging<'_>) -> Judged {
         if has_foreign_sequence(&stream.row()?)? {
             return Ok(Outcome::NotApplicable);
         }
         let (identity, last) = (Identity::of(&stream.row()?).ok(), stream.get(stream::LAST_SEQ)?);
+        at.measure(stream.subject(), Reading::count("last sequence", last));
+        let server = only_server(stream);
+        let process = server.and_then(|server| stream.attendance().process(server)).cloned();
+        let now = Highest { sequence: last, identity, process };
         let is_first = highest.is_none();
         // Another stream of the same name begins at 0.
-        let is_same = |of: &Option<Identity>| {
-            of.as_ref().zip(identity.as_ref()).map(|(of, now)| of.is_same(now))
+        let is_same = |before: &Highest| {
+            before.identity.as_ref().zip(now.identity.as_ref()).map(|(of, now)| of.is_same(now))
         };
-        let before = highest.take().filter(|(of, _)| is_same(of) != Some(false));
-        if let Some((_, before)) =
-            before.as_ref().filter(|(of, seq)| *seq > last && is_same(of).is_none())
-        {
-            let what = format!("gone back from sequence {before} to {last}");
-            let proof = "`nats stream info` shows when it was created, and so whether it was recreated or lost messages";
-            *highest = Some((identity, last));
-            return Err(Hidden::from(Reason::FieldUnseen).suspecting(Suspicion::new(
-                Verb::HAVE,
-                what,
-                proof,
-            )));
-        }
-        let before = before.map(|(_, before)| before);
-        *highest = Some((identity, before.unwrap_or(0).max(last)));
-        let Some(before) = before.filter(|before| *before > last) else {
+        let before = highest
+            .take()
+            .filter(|before| before.sequence > last && is_same(before) != Some(false));
+        let Some(before) = before else {
+            *highest = Some(now);
             return if is_first { Err(Reason::FirstEpoch.into()) } else { Ok(Outcome::Ok) };
         };
-        let in_memory = stream.get(stream::STORAGE)? == "memory";
-        let is_expected = in_memory && stream.get(stream::REPLICAS)? < 2;
-        let step = if is_expected {
-            Phrase::from("keep ").subject().text(" in files, or on several servers")
-        } else {
-            Phrase::from("check that the servers of ").subject().text(" keep their disks")
-        };
-        let lost = before - last;
-        let claim = Claim::new(Verb::HAVE, "lost its newest messages", step)
-            .detail(format!("the last was {before}, now it is {last}"));
-        let summary = format!("its last sequence fell from {before} to {last}");
-        let bad = Bad::new(Severity::Critical, claim, summary).detail("before", before);
-        let bad = bad.detail("lost_at_least", lost);
-        if is_expected { bad.milder() } else { bad }.into()
+        if is_same(&before).is_none() {
+            let what =
+                format!("gone back from sequence {} to {}", number(before.sequence), number(last));
+            let proof = "`nats stream info` shows when the stream was created, and so whether it was recreated or lost messages";
+            *highest = Some(now);
+            let suspicion = Suspicion::new(Verb::HAVE, what, proof);
+            return Err(Hidden::from(Reason::FieldUnseen).suspecting(suspicion));
+        }
+        let has_restarted =
+            before.process.as_ref().zip(now.process).is_some_and(|(was, is)| *was != is);
+        let sequence = before.sequence;
+        *highest = Some(Highest { identity: now.identity, ..before });
+        lost(stream, (sequence, last), server.filter(|_| has_restarted))?.into()
     }
+}
+
+/// The server of a stream that has one replica.
+fn only_server<'a>(stream: &Seen<'a, Stream>) -> Option<&'a SmolStr> {
+    match stream.context().told.as_slice() {
+        [only] if stream.get(stream::REPLICAS).is_ok_and(|replicas| replicas < 2) => {
+            Some(only.server())
+        }
+        _ => None,
+    }
+}
+
+/// The finding. `restarted` is the only server of the stream, if another process runs there now.
+fn lost(
+    stream: &Seen<'_, Stream>,
+    (before, last): (u64, u64),
+    restarted: Option<&SmolStr>,
+) -> Result<Bad, Hidden> {
+    let in_memory = stream.get(stream::STORAGE)? == "memory";
+    let is_expected = in_memory && stream.get(stream::REPLICAS)? < 2;
+    let step = if is_expected {
+        Phrase::from("if the messages of ")
+            .subject()
+            .text(" must survive a restart, use file storage or 3 replicas")
+    } else if in_memory {
+        Phrase::from("check whether all servers of ")
+            .subject()
+            .text(" were down at once, which empties memory storage")
+    } else {
+        Phrase::from("check that store_dir is on a persistent volume on the servers of ").subject()
+    };
+    let logs = || match restarted {
+        Some(server) => Phrase::from("to find the cause, read the log of ").name(server),
+        None => {
+            "to find the cause, search the server logs for \"Starting restore for stream\"".into()
+        }
+    };
+    let (from, to, lost) = (number(before), number(last), before - last);
+    let mut claim = Claim::new(Verb::state("lost", "lost", "lost"), "messages", step)
+        .run(Command::new("nats stream info {stream}"))
+        .then(
+            Phrase::from("check whether consumers of ")
+                .subject()
+                .text(" are ahead of the last sequence"),
+        )
+        .run(Command::new("nats consumer report {stream}"))
+        .detail(format!("last sequence fell from {from} to {to}"))
+        .afterwards(logs());
+    if let Some(seat) = restarted.map(|server| stream.attendance().seat(server)) {
+        claim = claim.explained_by("SERVER_008", seat.clone()).explained_by("HINT_001", seat);
+    }
+    let summary = format!(
+        "the last sequence fell from {from} to {to}, so the stream lost at least {}",
+        quantity(lost, "message", "messages")
+    );
+    let bad = Bad::new(Severity::Critical, claim, summary)
+        .detail("before", before)
+        .detail("lost_at_least", lost);
+    Ok(if is_expected { bad.milder() } else { bad })
 }

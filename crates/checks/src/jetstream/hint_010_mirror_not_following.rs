@@ -1,4 +1,4 @@
-//! `HINT_010`: a mirror does not follow its origin, and will not catch up by itself.
+//! `HINT_010`: a mirror has stopped following its source.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
@@ -7,12 +7,13 @@ use crate::check::Check;
 use crate::jetstream::origin::{Known, copies_all, has_foreign_sequence, mirrored, missing};
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
+use crate::words::{number, quantity};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_010",
     slug: "mirror-not-following",
-    title: "a mirror does not follow its origin",
+    title: "a mirror has stopped following its source",
     severity: Severity::Warning,
     category: "Consistency",
     scan: scan::<MirrorNotFollowing>(),
@@ -42,7 +43,7 @@ impl RowCheck for MirrorNotFollowing {
     ];
     const SINCE_BEFORE: bool = true;
 
-    fn judge(mirror: &Seen<'_, Stream>, place: &mut Known, _: &Judging<'_>) -> Judged {
+    fn judge(mirror: &Seen<'_, Stream>, place: &mut Known, at: &Judging<'_>) -> Judged {
         let row = mirror.row()?;
         if row.get(stream::MIRROR)?.is_empty() {
             return Ok(Outcome::NotApplicable);
@@ -56,11 +57,12 @@ impl RowCheck for MirrorNotFollowing {
             return Err(reason.into());
         };
         let now = (row.get(stream::LAST_SEQ)?, missing(&origin, &row)?);
+        at.measure(mirror.subject(), Reading::count("missing messages", now.1));
         let before = place.replace(now);
         let is_ahead = now.0 > origin.get(stream::LAST_SEQ)?
             && row.get(stream::LAST_TS)? < origin.get(stream::CREATED)?;
         if is_ahead || has_foreign_sequence(&row)? {
-            return another_source(&origin);
+            return another_source(&origin, at);
         }
         let Some((last, missed)) = before else {
             return Err(Reason::FirstEpoch.into());
@@ -74,14 +76,25 @@ impl RowCheck for MirrorNotFollowing {
     }
 }
 
-fn another_source(origin: &Seen<'_, Stream>) -> Judged {
+const MIRROR: Verb = Verb::state("no longer mirrors", "no longer mirror", "stopped mirroring");
+
+fn another_source(origin: &Seen<'_, Stream>, at: &Judging<'_>) -> Judged {
     let name = origin.subject().short_name();
-    let step =
-        Phrase::from("delete ").subject().text(" and make it anew, if its old messages may go");
-    let claim = Claim::new(Verb::DO_NOT, "follow its origin", step)
-        .detail(Phrase::default().name(name).text(" was deleted and made anew"));
-    let summary = format!("it has messages of an earlier {name}; this one is younger");
+    let step = Phrase::from("back up the messages in ")
+        .subject()
+        .text(" that are still needed, then recreate the mirror");
+    let claim = Claim::new(MIRROR, Phrase::default().name(name), step)
+        .run(Command::new("nats stream info {stream}"))
+        .detail("the source was deleted and recreated")
+        .afterwards(Phrase::from("to find the cause, check who deleted and recreated ").name(name));
+    let summary = format!(
+        "the mirror holds messages of an earlier stream {name}, which was deleted and recreated"
+    );
+    // Other changes of the source explain nothing, so the link needs a recreation within the recording.
+    let created = origin.get(stream::CREATED).ok();
+    let is_new = created.zip(at.context.previous).is_some_and(|(created, before)| created > before);
     Bad::new(Severity::Warning, claim, summary)
+        .explained_by(is_new.then(|| ("CHANGE_004", Subject::clone(origin.subject()))))
         .kind("another_source")
         .facts(origin.facts(&origin.row()?, &[stream::CREATED.declared()]))
         .into()
@@ -93,13 +106,20 @@ fn stopped(
     (last, missing): (u64, u64),
 ) -> Judged {
     let own = || Subject::clone(mirror.subject());
-    let step = Phrase::from("raise the limits of ").subject().text(", then make it anew");
-    let claim = Claim::new(Verb::DO_NOT, "follow its origin", step)
-        .detail(format!("it stopped at {last} and lacks {missing} messages"))
+    let name = origin.subject().short_name();
+    let step = Phrase::from("check the limits of ")
+        .subject()
+        .text(", then recreate the mirror with enough room");
+    let (sequence, behind) = (number(last), quantity(missing, "message", "messages"));
+    let claim = Claim::new(MIRROR, Phrase::default().name(name), step)
+        .run(Command::new("nats stream info {stream}"))
+        .detail(format!("stuck at sequence {sequence}, {behind} behind"))
+        .afterwards("to find the cause, search the server logs for \"Error processing inbound mirror message\"")
         .explained_by("JETSTREAM_003", own())
         .explained_by("JETSTREAM_010", own());
-    let summary =
-        format!("it has stood at {last} since the epoch before and lacks {missing} messages");
+    let summary = format!(
+        "the mirror is in contact with {name} and {behind} behind, but its last sequence stays at {sequence}"
+    );
     Bad::new(Severity::Warning, claim, summary)
         .kind("stopped")
         .detail("missing", missing)

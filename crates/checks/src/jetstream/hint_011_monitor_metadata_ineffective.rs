@@ -1,4 +1,4 @@
-//! `HINT_011`: thresholds in the metadata of a stream or consumer do nothing.
+//! `HINT_011`: io.nats.monitor metadata of a stream or consumer has no effect.
 
 use nats_hindsight_model::rows::tables::{Consumer, Stream, consumer, stream};
 use nats_hindsight_model::rows::{Declared, Labels};
@@ -12,7 +12,7 @@ use crate::verdict::{Claim, Judging, Phrase, Verb};
 pub(super) static CHECK: Check = Check {
     code: "HINT_011",
     slug: "monitor-metadata-ineffective",
-    title: "thresholds in the metadata of a stream or consumer do nothing",
+    title: "io.nats.monitor metadata of a stream or consumer has no effect",
     severity: Severity::Info,
     category: "Consistency",
     subject: "stream, consumer, server",
@@ -43,7 +43,7 @@ impl RowCheck for OfStreams {
         if row.get(stream::MIRROR)?.is_empty() && row.get(stream::SOURCES)?.is_empty() {
             let of_copies = [&monitor::LAG, &monitor::SEEN].into_iter();
             let set = of_copies.filter(|key| key.set_in(&metadata).is_some());
-            wrong.extend(set.map(|key| (key.name, "needs a mirror or sources")));
+            wrong.extend(set.map(|key| (key.name(), "needs a mirror or sources")));
         }
         judged(&metadata, &wrong, stream::METADATA.declared())
     }
@@ -68,10 +68,14 @@ fn judged(metadata: &Labels, wrong: &[(&str, &str)], column: &'static Declared) 
         let is_used = monitor::is_in(metadata);
         return Ok(if is_used { Outcome::Ok } else { Outcome::NotApplicable });
     };
-    let step = Phrase::from("correct the metadata of ").subject();
-    let claim = Claim::new(Verb::HAVE, "thresholds that do nothing", step)
-        .detail(Phrase::default().name(key).text(" ").text(why));
-    let all: Vec<String> = wrong.iter().map(|(key, why)| format!("{key} {why}")).collect();
+    let step = Phrase::from("correct the io.nats.monitor keys in the metadata of ").subject();
+    let full = |key: &str| format!("{}{key}", monitor::PREFIX);
+    // The reasons are values of the details, which programs may compare, so only the sentences drop the backticks.
+    let plain = |why: &str| why.replace('`', "");
+    let claim = Claim::new(Verb::HAVE, "monitoring metadata without effect", step)
+        .detail(Phrase::default().name(&full(key)).text(" ").text(&plain(why)));
+    let all: Vec<String> =
+        wrong.iter().map(|(key, why)| format!("{} {}", full(key), plain(why))).collect();
     let keys: Map<String, Value> =
         wrong.iter().map(|(key, why)| ((*key).to_owned(), (*why).into())).collect();
     Bad::new(Severity::Info, claim, all.join("; "))

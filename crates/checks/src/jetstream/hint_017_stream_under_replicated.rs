@@ -1,4 +1,4 @@
-//! `HINT_017`: a stream has fewer members than `num_replicas`.
+//! `HINT_017`: a stream has fewer replicas than num_replicas.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::{Peer, Stream, StreamPeer, stream};
@@ -9,12 +9,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, member_count, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb, millis_between};
+use crate::words::quantity;
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_017",
     slug: "stream-under-replicated",
-    title: "a stream has fewer members than its configured replicas",
+    title: "a stream has fewer replicas than num_replicas",
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&SETTLE_AFTER],
@@ -26,7 +27,7 @@ pub(super) static CHECK: Check = Check {
 static SETTLE_AFTER: Threshold = Threshold::seconds(
     "settle_after",
     300,
-    "a stream that is being scaled or moved may lack members for this long",
+    "time for which a stream that is being scaled or moved may lack replicas",
 );
 
 struct StreamUnderReplicated;
@@ -47,6 +48,12 @@ impl RowCheck for StreamUnderReplicated {
         let leader = stream.row()?;
         let configured = leader.get(stream::REPLICAS)?;
         let count = member_count(&leader)?;
+        if configured > 1 {
+            at.measure(
+                stream.subject(),
+                Reading::count("replicas", count).limit("num_replicas", configured),
+            );
+        }
         if count >= configured {
             *past = None;
             return Ok(if configured < 2 { Outcome::NotApplicable } else { Outcome::Ok });
@@ -85,16 +92,25 @@ fn too_few(
         facts.extend(stream.facts(&peer, &[StreamPeer::NAME.declared()]));
     }
     members.sort();
-    let step = Phrase::from(format!("make sure that {configured} servers can take a replica of "))
-        .subject();
-    let scale = format!(
-        "scale it to the members that it has and back: `nats stream edit STREAM --replicas {count}`, then \
-         `nats stream edit STREAM --replicas {configured}`"
-    );
+    let step = Phrase::from(format!(
+        "make sure that {configured} servers are online and have room for a replica of "
+    ))
+    .subject();
+    let scale = |to: u64| {
+        Command::new("nats stream edit {stream}").flag("--replicas", &to.to_string()).changing()
+    };
     let claim = Claim::new(Verb::HAVE, "fewer replicas than configured", step)
-        .then(scale)
-        .detail(format!("{count} of {configured}"));
-    let summary = format!("num_replicas is {configured}, but its Raft group has only {count}");
+        .run(Command::new("nats server report jetstream"))
+        .then(format!("set num_replicas to the actual number, {count}. This needs a meta leader, and removes no replica"))
+        .run(scale(count))
+        .then(format!("set num_replicas back to {configured}. The meta leader assigns new peers, which copy the whole stream"))
+        .run(scale(configured))
+        .detail(format!("{count} of {configured} (num_replicas)"))
+        .afterwards(Phrase::from("to find the cause, check who removed a peer of ").subject());
+    let summary = format!(
+        "num_replicas is {configured}, but the Raft group of the stream has only {}",
+        quantity(count, "peer", "peers")
+    );
     let members: Vec<&str> = members.iter().map(SmolStr::as_str).collect();
     Ok(Bad::new(Severity::Warning, claim, summary)
         .detail("members", members)

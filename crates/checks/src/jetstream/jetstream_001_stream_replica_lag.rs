@@ -1,4 +1,4 @@
-//! `JETSTREAM_001`: a replica of a stream is far behind its leader.
+//! `JETSTREAM_001`: a stream replica lags behind its leader.
 
 use nats_hindsight_model::rows::tables::{JetStream, Peer, Stream, StreamPeer, jetstream, stream};
 use nats_hindsight_model::rows::{Declared, Row};
@@ -10,12 +10,13 @@ use crate::jetstream::late::Late;
 use crate::kit::{Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, YOUNG, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Judging, Reason, millis_between};
+use crate::verdict::{Judging, Reading, Reason, millis_between};
+use crate::words::{number, quantity};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_001",
     slug: "stream-replica-lag",
-    title: "a replica of a stream is far behind its leader",
+    title: "a stream replica lags behind its leader",
     severity: Severity::Warning,
     category: "Consistency",
     thresholds: &[&MIN_BEHIND, &SHARE, &YOUNG],
@@ -25,9 +26,13 @@ pub(super) static CHECK: Check = Check {
 };
 
 static MIN_BEHIND: Threshold =
-    Threshold::count("min_behind", 100, "fewer messages behind are no finding");
+    Threshold::count("min_behind", 100, "smallest lag in messages that is reported");
 
-static SHARE: Threshold = Threshold::percent("share", 10, "share of the messages of the leader");
+static SHARE: Threshold = Threshold::percent(
+    "share",
+    10,
+    "smallest lag that is reported, as a share of the stream's messages",
+);
 
 struct StreamReplicaLag;
 
@@ -54,6 +59,7 @@ impl RowCheck for StreamReplicaLag {
         let share = u64::try_from(share).unwrap_or(u64::MAX);
         let most = share.max(at.settings.count(&MIN_BEHIND)).max(in_flight(&leader)).max(1);
         let (mut late, mut hidden, mut peers) = (Vec::new(), None, 0);
+        let mut highest = 0;
         for peer in leader.below::<StreamPeer>() {
             peers += 1;
             let Ok(server) = peer.get(StreamPeer::NAME) else {
@@ -68,6 +74,7 @@ impl RowCheck for StreamReplicaLag {
                 hidden = hidden.or_else(|| Some(stream.attendance().hidden_by(&server)));
                 peer.get(StreamPeer::LAG)?
             };
+            highest = highest.max(behind);
             if behind >= most && !peer.get(StreamPeer::CURRENT)? {
                 late.push(late_by(behind, &peer, server, stream)?);
             }
@@ -75,12 +82,19 @@ impl RowCheck for StreamReplicaLag {
         if peers == 0 {
             return Ok(Outcome::NotApplicable);
         }
+        if hidden.is_none() || highest > 0 {
+            let lag = Reading::count("replica lag in messages", highest);
+            at.measure(stream.subject(), lag.limit("threshold", most));
+        }
         let is_passing = Late::are_excused(&late, stream, at);
         match hidden {
             Some(hidden) if late.is_empty() => Err(hidden),
+            _ if late.is_empty() => Ok(Outcome::Ok),
             _ => {
                 let severity = if is_passing { Severity::Info } else { Severity::Warning };
-                Late::judge(late, stream, (severity, "a replica that is behind"))
+                let limit = format!("threshold {}", number(most));
+                Late::judge(late, stream, (severity, "lagging", &limit))
+                    .map(|outcome| outcome.same_as("JETSTREAM_022"))
             }
         }
     }
@@ -106,7 +120,7 @@ fn late_by(
         row: json!({ "server": server, "behind": behind, "lag": peer.get(StreamPeer::LAG)? }),
         server,
         by: behind,
-        words: format!("{least}{behind} messages behind"),
+        words: format!("{least}{} behind", quantity(behind, "message", "messages")),
         facts: leader.into_iter().chain(own).chain(told).collect(),
     })
 }

@@ -1,4 +1,4 @@
-//! `JETSTREAM_002`: a stream has very many subjects.
+//! `JETSTREAM_002`: a stream has a very high number of subjects.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
@@ -7,12 +7,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
+use crate::words::{number, quantity};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_002",
     slug: "high-subject-cardinality",
-    title: "a stream has very many subjects",
+    title: "a stream has a very high number of subjects",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SUBJECTS],
@@ -21,8 +22,11 @@ pub(super) static CHECK: Check = Check {
     ..ON_STREAMS
 };
 
-static SUBJECTS: Threshold =
-    Threshold::count("subjects", 1_000_000, "a stream with so many subjects is a finding");
+static SUBJECTS: Threshold = Threshold::count(
+    "subjects",
+    1_000_000,
+    "number of distinct subjects at which a stream is reported",
+);
 
 struct HighSubjectCardinality;
 
@@ -39,13 +43,25 @@ impl RowCheck for HighSubjectCardinality {
             Err(_) if messages < many => return Ok(Outcome::Ok),
             subjects => subjects?,
         };
+        at.measure(stream.subject(), Reading::count("subjects", subjects).limit("threshold", many));
         if subjects < many {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("look for ids or times in the subjects of ").subject();
-        let claim =
-            Claim::new(Verb::HAVE, "very many subjects", step).detail(format!("{subjects}"));
-        let summary = format!("{subjects} subjects among {messages} messages");
+        let step = Phrase::from("check whether the subjects of ")
+            .subject()
+            .text(" contain IDs or timestamps, and set max_age so that old subjects expire");
+        let (subjects, many) = (quantity(subjects, "subject", "subjects"), number(many));
+        let claim = Claim::new(Verb::HAVE, "high subject cardinality", step)
+            .run(Command::new("nats stream info {stream}"))
+            .detail(format!("{subjects} (threshold {many})"))
+            .afterwards(
+                Phrase::from("to find the cause, check which subjects were published to ")
+                    .subject(),
+            );
+        let summary = format!(
+            "the stream has {subjects} in {} (threshold {many})",
+            quantity(messages, "message", "messages")
+        );
         Bad::new(Severity::Warning, claim, summary).into()
     }
 }

@@ -1,4 +1,4 @@
-//! `JETSTREAM_003`: a stream is near its limit of messages, and that does harm.
+//! `JETSTREAM_003`: a stream is at or near max_msgs.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
@@ -8,12 +8,12 @@ use crate::jetstream::limit::Limit;
 use crate::kit::{Judged, ON_STREAMS, Open, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::Judging;
+use crate::verdict::{Judging, Reading};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_003",
     slug: "stream-message-limit",
-    title: "a stream is near its limit of messages",
+    title: "a stream is at or near max_msgs",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&NEAR],
@@ -23,7 +23,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static NEAR: Threshold =
-    Threshold::percent("near", 90, "share of the limit from which on it is a finding");
+    Threshold::percent("near", 90, "share of max_msgs at which it is reported");
 
 struct StreamMessageLimit;
 
@@ -42,7 +42,8 @@ impl RowCheck for StreamMessageLimit {
     fn judge(stream: &Seen<'_, Stream>, open: &mut Open, at: &Judging<'_>) -> Judged {
         let (used, most) = (stream.get(stream::MESSAGES)?, stream.get(stream::MAX_MSGS)?);
         let is_full = u64::try_from(most).is_ok_and(|most| used >= most);
-        let limit = Limit { used, most, is_full, unit: "messages" };
+        let reading = |used| Reading::count("messages", used);
+        let limit = Limit { used, most, is_full, unit: "messages", setting: "max_msgs", reading };
         limit.judge(stream, &NEAR, open, at)
     }
 }

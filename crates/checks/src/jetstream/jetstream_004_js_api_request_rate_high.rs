@@ -1,4 +1,4 @@
-//! `JETSTREAM_004`: clients send very many requests to the API of JetStream.
+//! `JETSTREAM_004`: the JetStream API request rate is high.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Server;
@@ -6,14 +6,15 @@ use nats_hindsight_model::rows::tables::Server;
 use crate::check::Check;
 use crate::jetstream::api::{self, Before, Requests};
 use crate::kit::{ClusterCheck, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
-use crate::report::Severity;
+use crate::report::{Severity, Unit};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Verb};
+use crate::verdict::{Claim, Command, Judging, Reading, Verb};
+use crate::words::number;
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_004",
     slug: "js-api-request-rate-high",
-    title: "clients send very many requests to the API of JetStream",
+    title: "the JetStream API request rate is high",
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&RATE, &MIN_REQUESTS],
@@ -22,10 +23,17 @@ pub(super) static CHECK: Check = Check {
     ..ON_CLUSTERS
 };
 
-static RATE: Threshold = Threshold::per_second("rate", 100, "so many requests are a finding");
+static RATE: Threshold = Threshold::per_second(
+    "rate",
+    100,
+    "JetStream API requests per second at which a cluster is reported",
+);
 
-static MIN_REQUESTS: Threshold =
-    Threshold::count("min_requests", 1000, "fewer requests since the epoch before are no finding");
+static MIN_REQUESTS: Threshold = Threshold::count(
+    "min_requests",
+    1000,
+    "fewest requests between two snapshots that are reported",
+);
 
 struct RequestRateHigh;
 
@@ -39,13 +47,24 @@ impl ClusterCheck for RequestRateHigh {
             return Ok(Outcome::NotApplicable);
         };
         let Requests { total, rate, .. } = requests;
-        if rate < at.settings.count(&RATE) || total < at.settings.count(&MIN_REQUESTS) {
+        let most = at.settings.count(&RATE);
+        let reading = Reading::new("JetStream API requests", Unit::PerSecond, rate as f64);
+        api::measure(servers, reading.limit("threshold", most), at);
+        if rate < most || total < at.settings.count(&MIN_REQUESTS) {
             return Ok(Outcome::Ok);
         }
-        let step = "find the program that creates a consumer or looks up a stream for each message";
-        let claim = Claim::new(Verb::HAVE, "very many requests to JetStream", step)
-            .detail(format!("{rate} per second"));
-        let summary = format!("{total} requests since the epoch before, {rate} per second");
+        let (rate, most) = (number(rate), number(most));
+        let step = "find the account whose api.total grows fastest";
+        let claim = Claim::new(Verb::HAVE, "a high JetStream API request rate", step)
+            .run(Command::new(api::BY_ACCOUNT))
+            .then("in that account, look for a client that creates a consumer or requests stream info for every message")
+            .run(Command::new(api::ADVISORIES))
+            .detail(format!("{rate} requests per second (threshold {most})"))
+            .afterwards("to find the cause, check which applications started or reconnected");
+        let summary = format!(
+            "the servers handled {} JetStream API requests since the previous snapshot, {rate} per second (threshold {most})",
+            number(total)
+        );
         requests.bad(claim, summary, servers).into()
     }
 }

@@ -1,4 +1,4 @@
-//! `JETSTREAM_005`: very many requests to the API of JetStream wait on a server.
+//! `JETSTREAM_005`: many JetStream API requests are pending on a server.
 
 use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
@@ -6,15 +6,17 @@ use nats_hindsight_model::rows::tables::{Server, jetstream, server};
 use nats_hindsight_snapshot::Endpoint;
 
 use crate::check::Check;
+use crate::jetstream::api;
 use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
+use crate::words::number;
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_005",
     slug: "js-api-pending-high",
-    title: "very many requests to the API of JetStream wait on a server",
+    title: "many JetStream API requests are pending on a server",
     severity: Severity::Warning,
     category: "Performance",
     required: &[&[Endpoint::VARZ], &[Endpoint::JSZ]],
@@ -25,7 +27,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static INFLIGHT: Threshold =
-    Threshold::count("inflight", 1000, "so many waiting requests are a finding");
+    Threshold::count("inflight", 1000, "number of pending requests at which a server is reported");
 
 struct ApiPendingHigh;
 
@@ -52,20 +54,32 @@ impl RowCheck for ApiPendingHigh {
             statsz.unwrap_or(0),
         ];
         told.order();
-        let waiting = told[1];
-        if waiting < at.settings.count(&INFLIGHT) {
+        let (waiting, most) = (told[1], at.settings.count(&INFLIGHT));
+        let reading = Reading::count("pending JetStream API requests", waiting);
+        at.measure(server.subject(), reading.limit("threshold", most));
+        if waiting < most {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("find the program that sends so many requests to ").subject();
+        let step = Phrase::from("find the account that sends the most JetStream API requests to ")
+            .subject();
         let domain = row.get(jetstream::DOMAIN)?;
-        let claim = Claim::new(Verb::HAVE, "requests to JetStream that wait", step)
-            .detail(format!("{waiting} at least"))
+        let pending = format!("at least {} pending (threshold {})", number(waiting), number(most));
+        let claim = Claim::new(Verb::HAVE, "a backlog of JetStream API requests", step)
+            .run(Command::new(api::BY_ACCOUNT))
+            .detail(pending.as_str())
+            .afterwards(
+                Phrase::from("to find the cause, search the log of ")
+                    .subject()
+                    .text(" for \"limit reached, dropping\" and \"took too long\""),
+            )
             .explained_by("META_006", Subject::MetaGroup { domain });
         let columns = [jetstream::API_INFLIGHT.declared()];
         Bad::new(
             Severity::Warning,
             claim,
-            format!("at least {waiting} requests wait in two replies"),
+            format!(
+                "two samples of api.inflight show JetStream API requests queuing up: {pending}"
+            ),
         )
         .columns(vec![server::JS_API_INFLIGHT.declared()])
         .detail("waiting", waiting)

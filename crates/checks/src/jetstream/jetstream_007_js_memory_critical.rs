@@ -1,4 +1,4 @@
-//! `JETSTREAM_007`: a server has no room left for memory streams.
+//! `JETSTREAM_007`: JetStream memory storage is full or nearly full.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
@@ -7,12 +7,12 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_007",
     slug: "js-memory-critical",
-    title: "a server has no room left for memory streams",
+    title: "JetStream memory storage is full or nearly full",
     severity: Severity::Critical,
     category: "Saturation",
     thresholds: &[&CRITICAL],
@@ -22,7 +22,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static CRITICAL: Threshold =
-    Threshold::percent("critical", 95, "share of the limit from which on it is a finding");
+    Threshold::percent("critical", 95, "share of max_memory_store at which it is reported");
 
 struct JsMemoryCritical;
 
@@ -38,13 +38,18 @@ impl RowCheck for JsMemoryCritical {
 
     fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
         let level = Level::of_jetstream(server, server::JS_MEMORY, server::JS_MAX_MEMORY)?;
-        level.judge(&CRITICAL, open, at, |level| {
-            let step = Phrase::from("raise max_mem of ")
-                .subject()
-                .text(", or delete from its memory streams");
-            let claim = Claim::new(Verb::HAVE, "no room left for memory streams", step)
-                .detail(format!("{} % used", level.percent()));
-            Bad::new(Severity::Critical, claim, level.in_words("bytes"))
+        let storage = (|used| Reading::bytes("memory storage", used), "max_memory_store");
+        level.measured(server.subject(), storage, at).judge(&CRITICAL, open, at, |level| {
+            // A restart, which a higher limit needs, would empty the R1 memory streams of the server.
+            let step = Phrase::from("purge or limit the largest memory streams on ").subject();
+            let state = if level.percent() < 100 { "nearly out" } else { "out" };
+            let used = format!("{} % of max_memory_store ({})", level.percent(), level.of_limit("bytes"));
+            let claim = Claim::new(Verb::BE, format!("{state} of JetStream memory storage"), step)
+                .run(Command::new("nats server report jetstream --host={server}"))
+                .then("if the machine has free memory, raise max_memory_store. This needs a restart, which empties R1 memory streams")
+                .detail(used.as_str())
+                .afterwards(Phrase::from("to find the cause, check which memory streams grew on ").subject());
+            Bad::new(Severity::Critical, claim, format!("memory streams use {used}"))
         })
     }
 }

@@ -1,4 +1,4 @@
-//! `JETSTREAM_008`: a stream has lost its quorum or its leader.
+//! `JETSTREAM_008`: a stream has lost quorum or has no leader.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Stream;
@@ -14,7 +14,7 @@ use crate::verdict::Judging;
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_008",
     slug: "stream-quorum-lost",
-    title: "a stream has lost its quorum or its leader",
+    title: "a stream has lost quorum or has no leader",
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&SILENT_AFTER],

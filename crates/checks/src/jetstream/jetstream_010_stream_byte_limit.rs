@@ -1,4 +1,4 @@
-//! `JETSTREAM_010`: a stream is near its limit of bytes, and that does harm.
+//! `JETSTREAM_010`: a stream is at or near max_bytes.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
@@ -8,12 +8,12 @@ use crate::jetstream::limit::Limit;
 use crate::kit::{Judged, ON_STREAMS, Open, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::Judging;
+use crate::verdict::{Judging, Reading};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_010",
     slug: "stream-byte-limit",
-    title: "a stream is near its limit of bytes",
+    title: "a stream is at or near max_bytes",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&NEAR],
@@ -23,7 +23,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static NEAR: Threshold =
-    Threshold::percent("near", 90, "share of the limit from which on it is a finding");
+    Threshold::percent("near", 90, "share of max_bytes at which it is reported");
 
 struct StreamByteLimit;
 
@@ -45,7 +45,8 @@ impl RowCheck for StreamByteLimit {
         // A refused message never fills the last bytes, so less room than one message is full.
         let average = used / stream.get(stream::MESSAGES)?.max(1);
         let room = u64::try_from(most).unwrap_or(0).saturating_sub(used);
-        let limit = Limit { used, most, is_full: room < average, unit: "bytes" };
+        let (is_full, reading) = (room < average, |used| Reading::bytes("stream size", used));
+        let limit = Limit { used, most, is_full, unit: "bytes", setting: "max_bytes", reading };
         limit.judge(stream, &NEAR, open, at)
     }
 }

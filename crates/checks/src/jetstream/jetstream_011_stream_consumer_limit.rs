@@ -1,4 +1,4 @@
-//! `JETSTREAM_011`: a stream is near its limit of consumers.
+//! `JETSTREAM_011`: a stream is at or near max_consumers.
 
 use std::collections::BTreeSet;
 
@@ -10,12 +10,12 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_STREAMS, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_011",
     slug: "stream-consumer-limit",
-    title: "a stream is near its limit of consumers",
+    title: "a stream is at or near max_consumers",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&NEAR],
@@ -25,7 +25,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static NEAR: Threshold =
-    Threshold::percent("near", 90, "a stream with this share of its consumers is a finding");
+    Threshold::percent("near", 90, "share of max_consumers at which it is reported");
 
 struct StreamConsumerLimit;
 
@@ -46,16 +46,18 @@ impl RowCheck for StreamConsumerLimit {
         let consumers = replicas.iter().flat_map(|(_, row)| row.below::<Consumer>());
         let names = consumers.map(|row| row.get(consumer::NAME));
         let names: BTreeSet<SmolStr> = names.collect::<Result<_, _>>()?;
-        let judged = Level::of(names.len() as u64, most).judge(&NEAR, open, at, |level| {
-            let step = Phrase::from("remove consumers of ")
-                .subject()
-                .text(" that nobody uses, or raise max_consumers");
-            let is_full = level.percent() >= 100;
-            let what =
-                if is_full { "at its limit of consumers" } else { "near its limit of consumers" };
-            let claim =
-                Claim::new(Verb::BE, what, step).detail(format!("{} of {most}", names.len()));
-            Bad::new(Severity::Warning, claim, level.in_words("consumers"))
+        let consumers = (|used| Reading::count("consumers", used), "max_consumers");
+        let level = Level::of(names.len() as u64, most).measured(stream.subject(), consumers, at);
+        let judged = level.judge(&NEAR, open, at, |level| {
+            let step = Phrase::from("find unused consumers of ").subject().text(" and delete them");
+            let what = if level.percent() >= 100 { "at max_consumers" } else { "near max_consumers" };
+            let used = level.of_limit("consumers");
+            let claim = Claim::new(Verb::BE, what, step)
+                .run(Command::new("nats consumer report {stream}"))
+                .detail(used.as_str())
+                .afterwards(Phrase::from("to find the cause, check which applications created consumers on ").subject());
+            let summary = format!("the stream has {used} that max_consumers allows; at the limit, new consumers are rejected");
+            Bad::new(Severity::Warning, claim, summary)
                 .detail("consumers", names.len())
         });
         match (judged, missing) {

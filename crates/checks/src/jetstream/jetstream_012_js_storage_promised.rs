@@ -1,18 +1,18 @@
-//! `JETSTREAM_012`: a server has promised all its disk space to streams.
+//! `JETSTREAM_012`: a server has little or no JetStream file storage left to reserve.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_012",
     slug: "js-storage-promised",
-    title: "a server has promised all its disk space to streams",
+    title: "a server has little or no JetStream file storage left to reserve",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&CRITICAL],
@@ -24,7 +24,7 @@ pub(super) static CHECK: Check = Check {
 static CRITICAL: Threshold = Threshold::percent(
     "critical",
     95,
-    "a server that promised this share of its limit is a finding",
+    "share of max_file_store, reserved or used, at which it is reported",
 );
 
 struct JsStoragePromised;
@@ -45,16 +45,29 @@ impl RowCheck for JsStoragePromised {
         let promised =
             Level::of_jetstream(server, server::JS_RESERVED_STORAGE, server::JS_MAX_STORAGE);
         let level = promised.as_ref().map_or(used, |promised| used.or_higher(*promised));
+        let (stored, reserved) =
+            (server.get(server::JS_STORAGE), server.get(server::JS_RESERVED_STORAGE));
+        let is_reserved =
+            reserved.is_ok_and(|reserved| stored.is_ok_and(|stored| reserved >= stored));
+        let (name, how) = if is_reserved {
+            ("reserved file storage", "reserved")
+        } else {
+            ("file storage", "used")
+        };
+        let storage = (|taken| Reading::bytes(name, taken), "max_file_store");
+        let level = level.measured(server.subject(), storage, at);
         let judged = level.judge(&CRITICAL, open, at, |level| {
-            let step = Phrase::from("lower max_bytes of streams on ")
-                .subject()
-                .text(", or raise its max_file");
-            let own = Subject::clone(server.subject());
-            let claim = Claim::new(Verb::HAVE, "no disk space left to promise", step)
-                .detail(format!("{} % promised or used", level.percent()))
-                .explained_by("JETSTREAM_016", own.clone())
-                .explained_by("JETSTREAM_007", own);
-            Bad::new(Severity::Warning, claim, level.in_words("bytes"))
+            let cure = if is_reserved { "lower max_bytes of the streams on " } else { "purge or limit the largest streams on " };
+            let step = Phrase::from(cure).subject().text(", or raise max_file_store");
+            let left = if level.percent() < 100 { "little" } else { "no" };
+            let taken = format!("{} % of max_file_store {how} ({})", level.percent(), level.of_limit("bytes"));
+            let claim = Claim::new(Verb::HAVE, format!("{left} file storage left for new streams"), step)
+                .run(Command::new("nats server report jetstream --host={server}"))
+                .detail(taken.as_str())
+                .afterwards(Phrase::from("to find the cause, check which streams were created or grew on ").subject())
+                .same_as("JETSTREAM_016");
+            let summary = format!("the server has {taken}; a stream whose max_bytes exceeds the rest cannot be placed there");
+            Bad::new(Severity::Warning, claim, summary)
         });
         // Without the reservations, usage alone can prove a finding but cannot rule one out.
         if matches!(judged, Ok(Outcome::Ok)) { promised.and(judged) } else { judged }

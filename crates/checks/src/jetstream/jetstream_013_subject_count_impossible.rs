@@ -1,4 +1,4 @@
-//! `JETSTREAM_013`: a replica counts more subjects than messages.
+//! `JETSTREAM_013`: a stream replica reports more subjects than messages.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
@@ -6,12 +6,13 @@ use nats_hindsight_model::rows::tables::{Stream, stream};
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
+use crate::words::quantity;
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_013",
     slug: "subject-count-impossible",
-    title: "a replica of a stream counts more subjects than messages",
+    title: "a stream replica reports more subjects than messages",
     severity: Severity::Warning,
     category: "Consistency",
     scan: scan::<SubjectCountImpossible>(),
@@ -35,14 +36,33 @@ impl RowCheck for SubjectCountImpossible {
             if subjects <= messages {
                 continue;
             }
-            let step = Phrase::from("back up ")
+            let step =
+                Phrase::from("compare the replicas of ").subject().text(" to find a healthy one");
+            let rebuild = Phrase::from("back up ")
                 .subject()
-                .text(", then rebuild its replica on ")
+                .text(", then rebuild the replica on ")
                 .name(server)
                 .text(" as `hindsight explain JETSTREAM_013` describes");
-            let claim = Claim::new(Verb::HAVE, "a damaged index of subjects", step)
-                .detail(Phrase::from("on ").name(server));
-            let summary = format!("{server} counts {subjects} subjects among {messages} messages");
+            let counted = format!(
+                "{} in {}",
+                quantity(subjects, "subject", "subjects"),
+                quantity(messages, "message", "messages")
+            );
+            let claim = Claim::new(
+                Verb::HAVE,
+                Phrase::from("a corrupt subject index on ").name(server),
+                step,
+            )
+            .run(Command::new("nats server stream-check --stream={stream}"))
+            .then(rebuild)
+            .detail(counted.as_str())
+            .afterwards(
+                Phrase::from("to find the cause, look for a crash or a disk error in the log of ")
+                    .name(server),
+            );
+            let summary = format!(
+                "the replica on {server} reports {counted}, but every subject needs at least one message"
+            );
             return Bad::new(Severity::Warning, claim, summary)
                 .columns(Vec::new())
                 .detail("server", server.as_str())

@@ -1,4 +1,4 @@
-//! `JETSTREAM_014`: replicas of a stream hold different messages although they are up to date.
+//! `JETSTREAM_014`: the replicas of a stream have diverged.
 
 use std::collections::BTreeSet;
 
@@ -9,12 +9,13 @@ use smol_str::SmolStr;
 use crate::check::Check;
 use crate::kit::{Bad, Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
+use crate::words::{number, quantity};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_014",
     slug: "replica-divergence",
-    title: "replicas of a stream hold different messages",
+    title: "the replicas of a stream have diverged",
     severity: Severity::Warning,
     category: "Consistency",
     scan: scan::<ReplicaDivergence>(),
@@ -54,13 +55,21 @@ impl RowCheck for ReplicaDivergence {
             let hidden = if is_new { Some(Reason::Contradiction.into()) } else { hidden };
             return hidden.map_or(Ok(Outcome::Ok), Err);
         };
-        let step = Phrase::from("find out which replica of ").subject().text(" lacks messages");
-        let claim = Claim::new(Verb::HAVE, "replicas that differ", step)
-            .then("rebuild that replica as `hindsight explain JETSTREAM_013` describes")
-            .detail(Phrase::from("on ").name(&server))
+        let step = Phrase::from("compare the replicas of ")
+            .subject()
+            .text(" to find the one that is missing messages");
+        let own = stream.of_server(&server).and_then(|row| deleted(&row.ok()?).ok()).unwrap_or(0);
+        let (own, of_leader) =
+            (quantity(own, "deleted message", "deleted messages"), number(deleted(&leader)?));
+        let claim = Claim::new(Verb::HAVE, Phrase::from("a diverged replica on ").name(&server), step)
+            .run(Command::new("nats server stream-check --stream={stream}"))
+            .then("back up the stream, then rebuild the incomplete replica as `hindsight explain JETSTREAM_013` describes")
+            .detail(format!("{own} there, {of_leader} on the leader"))
+            .afterwards(Phrase::from("to find the cause, search the log of ").name(&server).text(" for \"Catchup for stream\""))
             .explained_by("JETSTREAM_001", Subject::clone(stream.subject()));
-        let summary =
-            format!("{server} has the last message of the leader, and not the same others");
+        let summary = format!(
+            "the replica on {server} is current and has the leader's last sequence, but it has {own} where the leader has {of_leader}"
+        );
         let columns = [stream::MESSAGES.declared(), stream::FIRST_SEQ.declared()];
         let servers: Vec<&str> = before.iter().map(SmolStr::as_str).collect();
         Bad::new(Severity::Warning, claim, summary)

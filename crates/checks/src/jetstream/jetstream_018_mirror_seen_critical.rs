@@ -1,4 +1,4 @@
-//! `JETSTREAM_018`: a mirror or a stream with sources hears nothing for longer than its owner allows.
+//! `JETSTREAM_018`: a source has not been seen within the seen-critical threshold of a stream.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Stream;
@@ -14,7 +14,7 @@ use crate::verdict::Judging;
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_018",
     slug: "mirror-seen-critical",
-    title: "a mirror hears nothing for longer than its owner allows",
+    title: "a source has not been seen within the seen-critical threshold of a stream",
     severity: Severity::Critical,
     category: "Consistency",
     scan: scan::<Watched<MirrorSeen>>(),
@@ -34,8 +34,8 @@ impl Watch for MirrorSeen {
         stream: &Seen<'_, Stream>,
         limit_ns: u64,
         known: &mut Known,
-        _: &Judging<'_>,
+        at: &Judging<'_>,
     ) -> Judged {
-        silent(stream, known, (limit_ns, Severity::Critical))
+        silent(stream, known, (limit_ns, Some(Self::KEY)), at)
     }
 }

@@ -1,4 +1,4 @@
-//! `JETSTREAM_019`: a stream has fewer sources than its owner requires.
+//! `JETSTREAM_019`: a stream has fewer sources than its min-sources threshold.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, source, stream};
@@ -14,7 +14,7 @@ use crate::verdict::Judging;
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_019",
     slug: "min-sources",
-    title: "a stream has fewer sources than its owner requires",
+    title: "a stream has fewer sources than its min-sources threshold",
     severity: Severity::Critical,
     category: "Health",
     scan: scan::<Watched<MinSources>>(),
@@ -31,11 +31,13 @@ impl Watch for MinSources {
     const COLUMNS: &'static [&'static Declared] =
         &[stream::METADATA.declared(), stream::SOURCES.declared(), source::NAME.declared()];
 
-    fn judge(stream: &Seen<'_, Stream>, limit: u64, (): &mut (), _: &Judging<'_>) -> Judged {
+    fn judge(stream: &Seen<'_, Stream>, limit: u64, (): &mut (), at: &Judging<'_>) -> Judged {
         let sources = sources(&stream.row()?)?;
-        if sources.len() as u64 >= limit {
+        let count = sources.len() as u64;
+        at.measure(stream.subject(), Self::KEY.reading("sources", count, limit));
+        if count >= limit {
             return Ok(Outcome::Ok);
         }
-        listed(stream, &sources, differs("too few sources", sources.len() as u64, limit)).into()
+        listed(stream, &sources, differs(("source", "sources"), count, (Self::KEY, limit))).into()
     }
 }

@@ -1,4 +1,4 @@
-//! `JETSTREAM_021`: a stream has another number of replicas than its owner expects.
+//! `JETSTREAM_021`: the number of replicas of a stream differs from its peer-expect threshold.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Peer, Stream, StreamPeer, stream};
@@ -13,7 +13,7 @@ use crate::verdict::Judging;
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_021",
     slug: "peer-expect",
-    title: "a stream has another number of replicas than its owner expects",
+    title: "the number of replicas of a stream differs from its peer-expect threshold",
     severity: Severity::Critical,
     category: "Health",
     scan: scan::<Watched<PeerExpect>>(),
@@ -30,12 +30,12 @@ impl Watch for PeerExpect {
     const COLUMNS: &'static [&'static Declared] =
         &[stream::METADATA.declared(), StreamPeer::NAME.declared()];
 
-    fn judge(stream: &Seen<'_, Stream>, expected: u64, (): &mut (), _: &Judging<'_>) -> Judged {
+    fn judge(stream: &Seen<'_, Stream>, expected: u64, (): &mut (), at: &Judging<'_>) -> Judged {
         let count = member_count(&stream.row()?)?;
+        at.measure(stream.subject(), Self::KEY.reading("replicas", count, expected));
         if count == expected {
             return Ok(Outcome::Ok);
         }
-        let what = if count < expected { "too few replicas" } else { "too many replicas" };
-        differs(what, count, expected).into()
+        differs(("replica", "replicas"), count, (Self::KEY, expected)).into()
     }
 }

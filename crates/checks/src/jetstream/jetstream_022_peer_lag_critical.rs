@@ -1,4 +1,4 @@
-//! `JETSTREAM_022`: a replica of a stream is further behind than its owner allows.
+//! `JETSTREAM_022`: a stream replica lags by more than its peer-lag-critical threshold.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Peer, Stream, StreamPeer, stream};
@@ -10,11 +10,12 @@ use crate::kit::monitor::{self, Key, Watch, Watched};
 use crate::kit::{Judged, ON_STREAMS, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::Judging;
+use crate::words::quantity;
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_022",
     slug: "peer-lag-critical",
-    title: "a replica of a stream is further behind than its owner allows",
+    title: "a stream replica lags by more than its peer-lag-critical threshold",
     severity: Severity::Critical,
     category: "Consistency",
     scan: scan::<Watched<PeerLag>>(),
@@ -31,26 +32,27 @@ impl Watch for PeerLag {
     const COLUMNS: &'static [&'static Declared] =
         &[stream::METADATA.declared(), StreamPeer::NAME.declared(), StreamPeer::LAG.declared()];
 
-    fn judge(stream: &Seen<'_, Stream>, most: u64, (): &mut (), _: &Judging<'_>) -> Judged {
-        let mut late = Vec::new();
+    fn judge(stream: &Seen<'_, Stream>, most: u64, (): &mut (), at: &Judging<'_>) -> Judged {
+        let (mut late, mut highest) = (Vec::new(), 0);
         for peer in stream.row()?.below::<StreamPeer>() {
             // Members that a saved document leaves out come last, and do not hide those that it shows.
             if !late.is_empty() && peer.get(StreamPeer::NAME).is_err() {
                 break;
             }
             let lag = peer.get(StreamPeer::LAG)?;
+            highest = highest.max(lag);
             if lag > most {
                 let server = peer.get(StreamPeer::NAME)?;
                 late.push(Late {
                     row: json!({ "server": server, "lag": lag, "allowed": most }),
                     server,
                     by: lag,
-                    words: format!("{lag} Raft entries behind"),
+                    words: format!("{} behind", quantity(lag, "operation", "operations")),
                     facts: stream.facts(&peer, &[StreamPeer::LAG.declared()]),
                 });
             }
         }
-        let judged = Late::judge(late, stream, (Severity::Critical, "a replica too far behind"));
-        judged.map(|outcome| outcome.explained_by("JETSTREAM_001", stream.subject()))
+        at.measure(stream.subject(), Self::KEY.reading("replica lag in operations", highest, most));
+        Late::judge(late, stream, (Severity::Critical, "lagging", &Self::KEY.set_to(most)))
     }
 }

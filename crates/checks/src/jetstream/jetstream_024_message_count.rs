@@ -1,4 +1,4 @@
-//! `JETSTREAM_024`: a stream has more or fewer messages than its owner wants.
+//! `JETSTREAM_024`: the message count of a stream has reached a threshold in its metadata.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
@@ -12,7 +12,7 @@ use crate::verdict::Judging;
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_024",
     slug: "message-count",
-    title: "a stream has more or fewer messages than its owner wants",
+    title: "the message count of a stream has reached a threshold in its metadata",
     severity: Severity::Critical,
     category: "Saturation",
     scan: scan::<MessageCount>(),
@@ -28,14 +28,14 @@ impl RowCheck for MessageCount {
     const COLUMNS: &'static [&'static Declared] =
         &[stream::MESSAGES.declared(), stream::METADATA.declared()];
 
-    fn judge(stream: &Seen<'_, Stream>, (): &mut (), _: &Judging<'_>) -> Judged {
+    fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
         let counted = Counted {
             count: stream.get(stream::MESSAGES)?,
-            unit: "messages",
+            unit: ("message", "messages"),
             warn: &monitor::MSGS_WARN,
             critical: &monitor::MSGS_CRITICAL,
             alone_is_most: false,
         };
-        counted.judge(stream)
+        counted.judge(stream, at)
     }
 }

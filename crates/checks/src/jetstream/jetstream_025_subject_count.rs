@@ -1,4 +1,4 @@
-//! `JETSTREAM_025`: a stream has more or fewer subjects than its owner wants.
+//! `JETSTREAM_025`: the subject count of a stream has reached a threshold in its metadata.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
@@ -12,7 +12,7 @@ use crate::verdict::Judging;
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_025",
     slug: "subject-count",
-    title: "a stream has more or fewer subjects than its owner wants",
+    title: "the subject count of a stream has reached a threshold in its metadata",
     severity: Severity::Critical,
     category: "Saturation",
     scan: scan::<SubjectCount>(),
@@ -28,14 +28,14 @@ impl RowCheck for SubjectCount {
     const COLUMNS: &'static [&'static Declared] =
         &[stream::SUBJECT_COUNT.declared(), stream::METADATA.declared()];
 
-    fn judge(stream: &Seen<'_, Stream>, (): &mut (), _: &Judging<'_>) -> Judged {
+    fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
         let counted = Counted {
             count: stream.get(stream::SUBJECT_COUNT)?,
-            unit: "subjects",
+            unit: ("subject", "subjects"),
             warn: &monitor::SUBJECTS_WARN,
             critical: &monitor::SUBJECTS_CRITICAL,
             alone_is_most: true,
         };
-        counted.judge(stream)
+        counted.judge(stream, at)
     }
 }

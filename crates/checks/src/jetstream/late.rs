@@ -1,12 +1,12 @@
-//! Replicas of a stream that are late.
+//! Replicas of a stream that lag, or that their leader has not seen.
 
 use nats_hindsight_model::rows::tables::Stream;
 use serde_json::Value;
 use smol_str::SmolStr;
 
-use crate::kit::{Bad, Judged, Outcome, Seen};
+use crate::kit::{Bad, Judged, Outcome, Seen, explained};
 use crate::report::Severity;
-use crate::verdict::{Claim, Fact, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Fact, Judging, Phrase, Verb};
 
 /// A replica that is late.
 pub(super) struct Late {
@@ -14,7 +14,7 @@ pub(super) struct Late {
     pub(super) server: SmolStr,
     /// How late it is, to find the worst one.
     pub(super) by: u64,
-    /// The same in words, after the name of its server.
+    /// The same in words: `284 messages behind`.
     pub(super) words: String,
     /// Its row in the details.
     pub(super) row: Value,
@@ -22,29 +22,47 @@ pub(super) struct Late {
 }
 
 impl Late {
-    /// Judges the late replicas of a stream: `what` it has, and how severe that is.
+    /// Judges the late replicas of a stream. `state` is an adjective such as `lagging`, and `limit` names the
+    /// threshold with its value.
     pub(super) fn judge(
         all: Vec<Self>,
         stream: &Seen<'_, Stream>,
-        (severity, what): (Severity, &'static str),
+        (severity, state, limit): (Severity, &str, &str),
     ) -> Judged {
         let Some(worst) = all.iter().max_by_key(|late| late.by) else { return Ok(Outcome::Ok) };
-        let (name, attendance) = (&worst.server, stream.attendance());
-        let seat = || attendance.seat(name);
-        let (step, causes): (Phrase, &[&'static str]) = if attendance.answered(name) {
-            // A full server stops its replicas, and only more room helps them.
-            let step = Phrase::from("look at the disk and the log of ").name(name);
-            (step, &["JETSTREAM_016", "JETSTREAM_007"])
+        let name = &worst.server;
+        let mut names: Vec<SmolStr> = all.iter().map(|late| late.server.clone()).collect();
+        names.sort();
+        let (what, detail) = if names.len() == 1 {
+            let article = if state.starts_with(['o', 'u']) { "an" } else { "a" };
+            (format!("{article} {state} replica on "), Phrase::default())
         } else {
-            (Phrase::from("bring ").name(name).text(" back"), &["HINT_001"])
+            (format!("{state} replicas on "), Phrase::default().name(name).text(" "))
         };
-        let claim = Claim::new(Verb::HAVE, what, step)
-            .detail(Phrase::from("on ").name(name).text(&format!(", {}", worst.words)));
-        let claim = causes.iter().fold(claim, |claim, code| claim.explained_by(code, seat()));
+        let what = Phrase::from(what).names(&names);
+        let search =
+            |words: &str| Phrase::from(words).name(name).text(" for \"Catchup for stream\"");
+        let (claim, afterwards) = if stream.attendance().answered(name) {
+            // A full server stops its replicas, and only more room helps them.
+            let step = Phrase::from("check the JetStream storage and the disk of ").name(name);
+            let claim = Claim::new(Verb::HAVE, what, step)
+                .run(Command::new("nats server report jetstream").flag("--host", name))
+                .then(search("search the log of "))
+                .at_that_time();
+            (claim, search("to find the cause, search the log of "))
+        } else {
+            let step = Phrase::from("bring ").name(name).text(" back online");
+            let claim =
+                Claim::new(Verb::HAVE, what, step).run(Command::new("nats stream info {stream}"));
+            (claim, Phrase::from("to find the cause, read the log of ").name(name))
+        };
+        let claim =
+            claim.detail(detail.text(&format!("{} ({limit})", worst.words))).afterwards(afterwards);
+        let claim = explained(claim, stream, std::slice::from_ref(name));
         let words: Vec<String> =
-            all.iter().map(|late| format!("{} {}", late.server, late.words)).collect();
+            all.iter().map(|late| format!("replica on {}: {}", late.server, late.words)).collect();
         let rows: Vec<Value> = all.iter().map(|late| late.row.clone()).collect();
-        Bad::new(severity, claim, format!("{what}: {}", words.join("; ")))
+        Bad::new(severity, claim, format!("{} ({limit})", words.join("; ")))
             .columns(Vec::new())
             .detail("replicas", rows)
             .facts(all.into_iter().flat_map(|late| late.facts))

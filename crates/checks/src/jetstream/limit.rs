@@ -5,7 +5,7 @@ use nats_hindsight_model::rows::tables::{Stream, stream};
 use crate::kit::{Bad, Judged, Level, Open, Outcome, Seen};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Suspicion, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Suspicion, Verb};
 
 /// How much of a limit a stream uses.
 pub(super) struct Limit {
@@ -15,6 +15,10 @@ pub(super) struct Limit {
     pub(super) is_full: bool,
     /// What is counted.
     pub(super) unit: &'static str,
+    /// The name of the limit in the configuration of the stream.
+    pub(super) setting: &'static str,
+    /// Makes a reading of what is used.
+    pub(super) reading: fn(u64) -> Reading,
 }
 
 impl Limit {
@@ -34,9 +38,9 @@ impl Limit {
 
     /// That the stream is full, where a saved document leaves out whether that does harm.
     fn at_limit(&self) -> Suspicion {
-        let what = format!("at its limit of {}", self.unit);
-        let proof = "the whole output of `nats stream info` shows its retention and discard policy, which decide \
-                     whether messages are refused or lost";
+        let what = format!("at its {} limit", self.setting);
+        let proof = "the full output of `nats stream info` shows the retention and discard policies, which decide \
+                     whether messages are rejected or lost";
         Suspicion::new(Verb::BE, what, proof)
     }
 
@@ -68,25 +72,49 @@ impl Limit {
             (true, false) => Effect::Refuses,
             (false, _) => Effect::Drops,
         };
-        Level::of(self.used, self.most).judge(near, open, at, |level| self.bad(&effect, level))
+        Level::of(self.used, self.most)
+            .measured(stream.subject(), (self.reading, self.setting), at)
+            .judge(near, open, at, |level| self.bad(&effect, level))
     }
 
     fn bad(&self, effect: &Effect, level: Level) -> Bad {
-        let Self { unit, is_full, .. } = self;
-        let (kind, detail, step) = match effect {
-            Effect::Refuses => ("refuses", "new messages are refused", RAISE),
-            Effect::Stops => ("stops", "it copies nothing more", RENEW),
-            Effect::Drops => ("drops", "unread messages are dropped", FIND),
+        let Self { unit, is_full, setting, .. } = *self;
+        let (kind, now, at_limit) = match effect {
+            Effect::Refuses => ("refuses", "rejecting new messages", "rejects new messages"),
+            Effect::Stops => ("stops", "no longer mirroring", "stops mirroring"),
+            Effect::Drops => (
+                "drops",
+                "discarding unconsumed messages",
+                "discards messages that were not consumed",
+            ),
         };
-        let step = Phrase::from(step[0]).subject().text(step[1]);
-        let (severity, kind, what, detail) = if *is_full {
-            (Severity::Critical, kind, "full", detail.to_owned())
+        let (used, percent) = (level.of_limit(unit), level.percent());
+        let (severity, kind, what, detail) = if is_full {
+            (Severity::Critical, kind, "full", format!("{setting} reached ({used}), {now}"))
         } else {
-            let detail = format!("{} % of its {unit}", level.percent());
-            (Severity::Warning, "near", "nearly full", detail)
+            (Severity::Warning, "near", "nearly full", format!("{percent} % of {setting} ({used})"))
         };
-        let claim = Claim::new(Verb::BE, what, step).detail(detail);
-        Bad::new(severity, claim, level.in_words(unit)).kind(kind)
+        let (step, command) = effect.first_step(setting);
+        let raise = format!(
+            "if the servers have room, raise {setting}. The command previews twice the limit; run it without --dry-run to apply it"
+        );
+        let preview = Command::new("nats stream edit {stream} --dry-run").flag(
+            &format!("--{}", setting.replace('_', "-")),
+            &self.most.saturating_mul(2).to_string(),
+        );
+        let claim = Claim::new(Verb::BE, what, step)
+            .run(Command::new(command))
+            .then(raise)
+            .run(preview)
+            .detail(detail)
+            .afterwards(
+                Phrase::from("to find the cause, compare the publish and consume rates of ")
+                    .subject(),
+            );
+        let summary = format!(
+            "the stream is at {percent} % of {setting} ({used}); at the limit it {at_limit}"
+        );
+        Bad::new(severity, claim, summary).kind(kind)
     }
 }
 
@@ -97,7 +125,20 @@ enum Effect {
     Drops,
 }
 
-/// What to do, before and after the name of the stream.
-const RAISE: [&str; 2] = ["raise the limit of ", ", or delete from it"];
-const RENEW: [&str; 2] = ["raise the limit of ", ", then make it anew"];
-const FIND: [&str; 2] = ["find the consumer of ", " that does not keep up"];
+impl Effect {
+    /// What to do first, and the command that helps with it.
+    fn first_step(&self, setting: &str) -> (Phrase, &'static str) {
+        const INFO: &str = "nats stream info {stream}";
+        let raise = || Phrase::from(format!("raise {setting} of ")).subject();
+        match self {
+            Self::Refuses => (raise().text(", or remove messages that are no longer needed"), INFO),
+            Self::Stops => (raise().text(", and recreate the mirror if it does not resume"), INFO),
+            Self::Drops => (
+                Phrase::from("find the consumer of ")
+                    .subject()
+                    .text(" with the most unprocessed messages"),
+                "nats consumer report {stream}",
+            ),
+        }
+    }
+}

@@ -22,6 +22,7 @@ use super::stream::{Candidate, ON_STREAMS, has_joined, listed_members, silent, s
 use crate::check::Check;
 use crate::report::Subject;
 use crate::verdict::{Fact, Reason, millis_between};
+use crate::words::quantity;
 
 /// Most replicas that servers allow.
 const MAX_REPLICAS: usize = 5;
@@ -30,7 +31,12 @@ const MAX_REPLICAS: usize = 5;
 pub(crate) const ON_CONSUMERS: Check = Check { subject: "consumer, server", ..ON_STREAMS };
 
 /// What proves that a consumer does not move.
-pub(crate) const SECOND_LOOK: &str = "save `nats consumer info --json` twice, a minute apart, to see whether deliveries and acks advance";
+pub(crate) const SECOND_LOOK: &str = "record again in a minute, or save `nats consumer info --json` twice, to see whether deliveries and acks advance";
+
+/// `num_pending` as the `nats` tool calls it: `10 unprocessed messages`.
+pub(crate) fn unprocessed(pending: u64) -> String {
+    quantity(pending, "unprocessed message", "unprocessed messages")
+}
 
 /// The server's clock when it described a consumer: `ts`, or `now` of JSZ before 2.10. The check has to declare both
 /// columns.

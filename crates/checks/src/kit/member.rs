@@ -13,7 +13,7 @@ use crate::settings::Threshold;
 pub(crate) static SILENT_AFTER: Threshold = Threshold::seconds(
     "silent_after",
     10,
-    "a member that its leader has not heard for so long is silent",
+    "time without contact to the leader after which a peer counts as offline",
 );
 
 /// A member of a group, as another one sees it.

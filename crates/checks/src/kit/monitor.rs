@@ -1,4 +1,4 @@
-//! Thresholds that the owner of a stream or consumer wrote into its metadata, for `nats` and other tools.
+//! Thresholds in the metadata of a stream or consumer, as `nats server check` and other tools read them.
 //! They count only where monitoring is enabled, and 0 switches one off.
 
 use std::marker::PhantomData;
@@ -8,54 +8,57 @@ use nats_hindsight_model::rows::{Declared, Labels, span};
 
 use super::entries::{Entity, Seen};
 use super::{Hidden, Judged, Outcome, RowCheck};
-use crate::verdict::Judging;
+use crate::report::Unit;
+use crate::verdict::{Judging, Reading};
+use crate::words::{duration_ms, number};
 
 /// What the names of all keys begin with.
-const PREFIX: &str = "io.nats.monitor.";
+pub(crate) const PREFIX: &str = "io.nats.monitor.";
 
 /// The key without which the others do nothing.
 const ENABLED: &str = "enabled";
 
-/// A threshold that owners can set.
+/// A threshold that can be set in metadata.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Key {
-    /// Its name below `io.nats.monitor.`.
-    pub(crate) name: &'static str,
+    /// Its full name, which begins with [`PREFIX`].
+    full: &'static str,
+    unit: Unit,
     read: fn(&str) -> Option<u64>,
 }
 
 /// A whole number.
-const fn count(name: &'static str) -> Key {
-    Key { name, read: |text| text.parse().ok() }
+const fn count(full: &'static str) -> Key {
+    Key { full, unit: Unit::Count, read: |text| text.parse().ok() }
 }
 
 /// Nanoseconds.
-const fn time(name: &'static str) -> Key {
-    Key { name, read: nanoseconds }
+const fn time(full: &'static str) -> Key {
+    Key { full, unit: Unit::Nanoseconds, read: nanoseconds }
 }
 
 /// Most entries that a mirror or source may be behind.
-pub(crate) static LAG: Key = count("lag-critical");
+pub(crate) static LAG: Key = count("io.nats.monitor.lag-critical");
 /// For how long a mirror or source may hear nothing.
-pub(crate) static SEEN: Key = time("seen-critical");
+pub(crate) static SEEN: Key = time("io.nats.monitor.seen-critical");
 /// Least sources.
-pub(crate) static MIN_SOURCES: Key = count("min-sources");
+pub(crate) static MIN_SOURCES: Key = count("io.nats.monitor.min-sources");
 /// Most sources.
-pub(crate) static MAX_SOURCES: Key = count("max-sources");
+pub(crate) static MAX_SOURCES: Key = count("io.nats.monitor.max-sources");
 /// Members of the group, the leader included.
-pub(crate) static PEERS: Key = count("peer-expect");
+pub(crate) static PEERS: Key = count("io.nats.monitor.peer-expect");
 /// Most entries that a replica may be behind.
-pub(crate) static PEER_LAG: Key = count("peer-lag-critical");
+pub(crate) static PEER_LAG: Key = count("io.nats.monitor.peer-lag-critical");
 /// For how long a replica may be silent.
-pub(crate) static PEER_SEEN: Key = time("peer-seen-critical");
+pub(crate) static PEER_SEEN: Key = time("io.nats.monitor.peer-seen-critical");
 /// Messages from which on it is a warning.
-pub(crate) static MSGS_WARN: Key = count("msgs-warn");
+pub(crate) static MSGS_WARN: Key = count("io.nats.monitor.msgs-warn");
 /// Messages from which on it is critical.
-pub(crate) static MSGS_CRITICAL: Key = count("msgs-critical");
+pub(crate) static MSGS_CRITICAL: Key = count("io.nats.monitor.msgs-critical");
 /// Subjects from which on it is a warning.
-pub(crate) static SUBJECTS_WARN: Key = count("subjects-warn");
+pub(crate) static SUBJECTS_WARN: Key = count("io.nats.monitor.subjects-warn");
 /// Subjects from which on it is critical.
-pub(crate) static SUBJECTS_CRITICAL: Key = count("subjects-critical");
+pub(crate) static SUBJECTS_CRITICAL: Key = count("io.nats.monitor.subjects-critical");
 
 /// A subject whose owner can set thresholds.
 pub(crate) trait Owned: Entity {
@@ -128,28 +131,48 @@ pub(crate) static OF_STREAMS: [&Key; 11] = [
 ];
 
 /// Most messages that are delivered and not acknowledged.
-pub(crate) static OUTSTANDING_ACK: Key = count("outstanding-ack-critical");
+pub(crate) static OUTSTANDING_ACK: Key = count("io.nats.monitor.outstanding-ack-critical");
 /// Most requests of clients that wait.
-pub(crate) static WAITING: Key = count("waiting-critical");
+pub(crate) static WAITING: Key = count("io.nats.monitor.waiting-critical");
 /// Most messages that wait.
-pub(crate) static UNPROCESSED: Key = count("unprocessed-critical");
+pub(crate) static UNPROCESSED: Key = count("io.nats.monitor.unprocessed-critical");
 /// For how long nothing may be delivered.
-pub(crate) static LAST_DELIVERY: Key = time("last-delivery-critical");
+pub(crate) static LAST_DELIVERY: Key = time("io.nats.monitor.last-delivery-critical");
 /// For how long nothing may be acknowledged.
-pub(crate) static LAST_ACK: Key = time("last-ack-critical");
+pub(crate) static LAST_ACK: Key = time("io.nats.monitor.last-ack-critical");
 /// Most messages that are being delivered again.
-pub(crate) static REDELIVERY: Key = count("redelivery-critical");
+pub(crate) static REDELIVERY: Key = count("io.nats.monitor.redelivery-critical");
 /// Whether every group must have a client that is pinned: 1 for yes.
-pub(crate) static PINNED: Key = Key { name: "pinned", read: |text| flag(text).map(u64::from) };
+pub(crate) static PINNED: Key =
+    Key { read: |text| flag(text).map(u64::from), ..count("io.nats.monitor.pinned") };
 
 /// All keys of consumers.
 pub(crate) static OF_CONSUMERS: [&Key; 7] =
     [&OUTSTANDING_ACK, &WAITING, &UNPROCESSED, &LAST_DELIVERY, &LAST_ACK, &REDELIVERY, &PINNED];
 
 impl Key {
+    /// Its name below `io.nats.monitor.`.
+    pub(crate) fn name(&self) -> &'static str {
+        self.full.trim_start_matches(PREFIX)
+    }
+
+    /// The key with its value: `io.nats.monitor.msgs-critical is 30`.
+    pub(crate) fn set_to(&self, value: u64) -> String {
+        let value = match self.unit {
+            Unit::Nanoseconds => duration_ms(i64::try_from(value / 1_000_000).unwrap_or(i64::MAX)),
+            _ => number(value),
+        };
+        format!("{} is {value}", self.full)
+    }
+
+    /// A measured value with this threshold as its limit.
+    pub(crate) const fn reading(&self, name: &'static str, value: u64, limit: u64) -> Reading {
+        Reading::new(name, self.unit, value as f64).limit(self.full, limit)
+    }
+
     /// The threshold in this metadata; `None` if there is none that counts.
     pub(crate) fn set_in(&self, metadata: &Labels) -> Option<u64> {
-        let text = text(metadata, self.name)?;
+        let text = text(metadata, self.name())?;
         let is_enabled = text_of_enabled(metadata).and_then(flag) == Some(true);
         (self.read)(text).filter(|value| is_enabled && *value > 0)
     }
@@ -174,8 +197,8 @@ pub(crate) fn ineffective<'a>(
         if name == ENABLED {
             return flag(text).is_none().then_some("is neither true nor false");
         }
-        let Some(key) = known.iter().find(|key| key.name == name) else {
-            let is_of = |keys: &[&Key]| keys.iter().any(|key| key.name == name);
+        let Some(key) = known.iter().find(|key| key.name() == name) else {
+            let is_of = |keys: &[&Key]| keys.iter().any(|key| key.name() == name);
             return Some(match (is_of(&OF_STREAMS), is_of(&OF_CONSUMERS)) {
                 (true, _) => "is for streams",
                 (_, true) => "is for consumers",
@@ -184,7 +207,7 @@ pub(crate) fn ineffective<'a>(
         };
         match (key.read)(text) {
             None => Some("cannot be read"),
-            Some(0) if key.name != PINNED.name => Some("is 0, which switches it off"),
+            Some(0) if key.name() != PINNED.name() => Some("is 0, which switches it off"),
             Some(_) => enabled.is_none().then_some("needs `io.nats.monitor.enabled`"),
         }
     };
@@ -244,6 +267,12 @@ mod tests {
         assert_eq!([set("True"), set("1"), set("no"), set("0")], [Some(50), Some(50), None, None]);
         assert_eq!(LAG.set_in(&metadata(&[("lag-critical", "5")])), None);
         assert_eq!(SEEN.set_in(&metadata(&[("enabled", "t"), ("seen-critical", "0s")])), None);
+    }
+
+    #[test]
+    fn a_threshold_is_named_by_its_full_key_and_its_value() {
+        assert_eq!(LAG.set_to(6000), "io.nats.monitor.lag-critical is 6,000");
+        assert_eq!(SEEN.set_to(90_000_000_000), "io.nats.monitor.seen-critical is 1 min 30 s");
     }
 
     #[test]

@@ -26,10 +26,10 @@ pub(crate) enum Outcome {
 }
 
 impl Outcome {
-    /// Names the finding that explains it, if it is one.
-    pub(crate) fn explained_by(self, code: &'static str, subject: &Subject) -> Self {
+    /// Names a check whose finding about the same subject stands for this one, if it is a finding.
+    pub(crate) fn same_as(self, code: &'static str) -> Self {
         match self {
-            Self::Bad(bad) => Self::Bad(Box::new(bad.explained_by(Some((code, subject.clone()))))),
+            Self::Bad(bad) => Self::Bad(Box::new(Bad { claim: bad.claim.same_as(code), ..*bad })),
             other => other,
         }
     }

@@ -1,4 +1,4 @@
-//! `META_001`: a member of the meta group is not heard.
+//! `META_001`: a peer of the meta group is offline or unresponsive.
 
 use std::collections::BTreeMap;
 
@@ -15,12 +15,13 @@ use crate::kit::{
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb, millis_between};
+use crate::words::no_less_than;
 
 pub(super) static CHECK: Check = Check {
     code: "META_001",
     slug: "meta-peer-offline",
-    title: "a member of the meta group is not heard",
+    title: "a peer of the meta group is offline or unresponsive",
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&SILENT_AFTER, &YOUNG, &LONG_GONE],
@@ -32,8 +33,11 @@ pub(super) static CHECK: Check = Check {
 static LONG_GONE: Threshold = Threshold::seconds(
     "long_gone",
     86_400,
-    "a member that is silent for longer was renamed or taken away, and never removed",
+    "time offline after which a peer counts as stale: its server was renamed or retired",
 );
+
+/// Most stale peers that get a step of their own.
+const REMOVALS: usize = 3;
 
 struct MetaPeerOffline;
 
@@ -59,7 +63,8 @@ impl RowCheck for MetaPeerOffline {
             for_ms >= at.settings.millis(&LONG_GONE)
         };
         if group.silent.iter().all(is_left_behind) {
-            return left_behind(&group.names(), silence(group, seen, at)).into();
+            let long_ms = at.settings.millis(&LONG_GONE);
+            return left_behind(&group.names(), long_ms, silence(group, seen, at)).into();
         }
         silence(group, seen, at).into()
     }
@@ -73,13 +78,21 @@ struct Silence {
 }
 
 /// Nobody waits for these members any more.
-fn left_behind(names: &[SmolStr], silence: Bad) -> Bad {
-    let what = if names.len() == 1 { "a forgotten member" } else { "forgotten members" };
+fn left_behind(names: &[SmolStr], long_ms: i64, silence: Bad) -> Bad {
+    let what = if names.len() == 1 { "a stale peer " } else { "stale peers " };
     let step =
         Phrase::from("make sure that other servers can take over the replicas of ").names(names);
-    let remove =
-        Phrase::from("remove ").names(names).text(": `nats server cluster peer-remove SERVER`");
-    let claim =
-        Claim::new(Verb::HAVE, what, step).then(remove).detail(Phrase::default().names(names));
+    let claim = Claim::new(Verb::HAVE, Phrase::from(what).names(names), step)
+        .run(Command::new("nats server report jetstream"))
+        .detail(format!(
+            "offline for at least {}, but still counted for quorum",
+            no_less_than(long_ms)
+        ));
+    let claim = names.iter().take(REMOVALS).fold(claim, |claim, name| {
+        let remove = Phrase::from("if ").name(name).text(
+            " is gone for good, remove it from the meta group. This needs a meta leader, and the messages of its R1 streams are lost",
+        );
+        claim.then(remove).run(Command::new("nats server cluster peer-remove").arg(name).changing())
+    });
     silence.milder().kind("left_behind").claim(claim)
 }

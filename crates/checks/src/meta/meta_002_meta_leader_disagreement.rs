@@ -1,4 +1,4 @@
-//! `META_002`: servers name different leaders of the meta group.
+//! `META_002`: servers disagree about the meta leader.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,12 +12,12 @@ use crate::kit::{
     Bad, Judged, MetaMember, ON_META_GROUPS, Outcome, RowCheck, SILENT_AFTER, Seen, scan,
 };
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "META_002",
     slug: "meta-leader-disagreement",
-    title: "servers name different leaders of the meta group",
+    title: "servers disagree about the meta leader",
     severity: Severity::Critical,
     category: "Consistency",
     thresholds: &[&SILENT_AFTER],
@@ -81,25 +81,35 @@ fn disagreement<'a>(seen: &Seen<'a, JetStream>, voices: &[(&'a MetaMember, &'a S
         leaders.entry(leader).or_default().push(member.name());
     }
     let names: Vec<&str> = leaders.keys().copied().collect();
-    let (kind, what, step) = if have_common_members(seen, &names) {
-        ("disagreement", "several leaders", "check the routes and gateways between ")
+    let (kind, verb, what, step) = if have_common_members(seen, &names) {
+        (
+            "disagreement",
+            Verb::HAVE,
+            "more than one leader",
+            "check the routes and gateways between ",
+        )
     } else {
-        let step = "give each group a domain of its own, or join the clusters of ";
-        ("two_groups", "split into groups that do not know each other", step)
+        let step = "give each group a JetStream domain of its own, or connect the clusters of ";
+        ("two_groups", Verb::BE, "split into separate groups", step)
     };
-    let verb = if kind == "two_groups" { Verb::BE } else { Verb::HAVE };
     let claim = Claim::new(verb, what, Phrase::from(step).names(&names))
-        .detail(Phrase::default().names(&names));
-    let named = leaders.iter().map(|(leader, by)| format!("{leader} by {}", by.join(", ")));
-    let summary =
-        format!("servers name different leaders: {}", named.collect::<Vec<_>>().join("; "));
+        .run(Command::new("nats server report jetstream"))
+        .detail(Phrase::default().names(&names).text(" each reported as meta leader"))
+        .afterwards(
+            Phrase::from("to find the cause, search the logs of ")
+                .names(&names)
+                .text(" for \"metadata leader\""),
+        );
+    let named =
+        leaders.iter().map(|(leader, by)| format!("{leader} according to {}", by.join(", ")));
+    let summary = format!("the meta leader is {}", named.collect::<Vec<_>>().join(", but "));
     let (jsz, varz) = ([jetstream::META_LEADER.declared()], [server::JS_META_LEADER.declared()]);
     Bad::new(Severity::Critical, claim, summary)
         .kind(kind)
         .columns(Vec::new())
         .detail("leaders", json!(leaders))
         .facts(voices.iter().flat_map(|(member, _)| member.facts(&jsz, &varz)))
-        .explained_by(Some(seen.quorum_lost()))
+        .explained_by((kind == "disagreement").then(|| seen.quorum_lost()))
 }
 
 /// Whether the members of one leader know any of those of the others.

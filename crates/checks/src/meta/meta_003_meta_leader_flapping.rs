@@ -1,4 +1,4 @@
-//! `META_003`: the meta group changes its leader again and again.
+//! `META_003`: the meta leader changes repeatedly.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::Declared;
@@ -10,12 +10,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, rfc3339};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Reading, Reason, Verb, millis_between};
+use crate::words::{no_more_than, quantity};
 
 pub(super) static CHECK: Check = Check {
     code: "META_003",
     slug: "meta-leader-flapping",
-    title: "the meta group changes its leader again and again",
+    title: "the meta leader changes repeatedly",
     severity: Severity::Warning,
     category: "Errors",
     thresholds: &[&CHANGES, &WINDOW],
@@ -25,9 +26,10 @@ pub(super) static CHECK: Check = Check {
 };
 
 static CHANGES: Threshold =
-    Threshold::count("changes", 2, "so many changes of the leader within the window are normal");
+    Threshold::count("changes", 2, "most leader changes within the window that are not reported");
 
-static WINDOW: Threshold = Threshold::seconds("window", 3600, "changes are counted for so long");
+static WINDOW: Threshold =
+    Threshold::seconds("window", 3600, "time over which leader changes are counted");
 
 /// Epochs that it takes to see changes that follow each other.
 const EPOCHS: u32 = 3;
@@ -55,6 +57,8 @@ struct Reign {
 /// A leader that still ran was replaced.
 #[derive(Debug, PartialEq, Eq)]
 struct Change {
+    /// When the old leader was last seen to lead.
+    after: Timestamp,
     at: Timestamp,
     leader: SmolStr,
     /// Whether nobody led before.
@@ -93,7 +97,8 @@ impl RowCheck for MetaLeaderFlapping {
         let is_again = since.zip(past.since).is_some_and(|(since, before)| since > before);
         let was_without = std::mem::take(&mut past.was_without);
         if (leader != past.leader || is_again) && still_runs {
-            past.changes.push(Change { at: now, leader: past.leader.clone(), was_without });
+            let after = past.at.unwrap_or(now);
+            past.changes.push(Change { after, at: now, leader: past.leader.clone(), was_without });
         } else if past.process.is_some() && runs.is_none() {
             // It may run all the same.
             past.epochs = 0;
@@ -101,7 +106,12 @@ impl RowCheck for MetaLeaderFlapping {
         past.changes.retain(|change| millis_between(change.at, now) <= window_ms);
         (past.process, past.since) = (process(&leader), since);
         (past.leader, past.at, past.epochs) = (leader, Some(now), past.epochs + 1);
-        if past.changes.len() as u64 > at.settings.count(&CHANGES) {
+        let (count, most) = (past.changes.len() as u64, at.settings.count(&CHANGES));
+        at.measure(
+            seen.subject(),
+            Reading::count("meta leader changes", count).limit("threshold", most),
+        );
+        if count > most {
             return flapping(&past.changes, seen).into();
         }
         if past.epochs < EPOCHS { Err(Reason::HistoryShort.into()) } else { Ok(Outcome::Ok) }
@@ -109,11 +119,19 @@ impl RowCheck for MetaLeaderFlapping {
 }
 
 fn flapping(changes: &[Change], seen: &Seen<'_, JetStream>) -> Bad {
-    let count = changes.len();
-    let step = "look at the load and the network of its members, and at their logs for elections";
-    let claim = Claim::new(Verb::HAVE, "an unstable leader", Phrase::from(step))
-        .detail(format!("{count} changes that no restart explains"));
-    let summary = format!("{count} times another server led, while the old leader still ran");
+    let count = changes.len() as u64;
+    let ends = changes.first().zip(changes.last());
+    let time = no_more_than(ends.map_or(0, |(first, last)| millis_between(first.after, last.at)));
+    let step = "check the CPU load of the JetStream servers, and the routes between them";
+    let search = "search the server logs for \"JetStream cluster new metadata leader\"";
+    let changed = format!("meta leader changed {} in {time}", quantity(count, "time", "times"));
+    let claim = Claim::new(Verb::HAVE, "a flapping leader", step)
+        .run(Command::new("nats server report cpu"))
+        .then(search)
+        .at_that_time()
+        .detail(format!("the {changed}, without a restart"))
+        .afterwards(format!("to find the cause, {search}"));
+    let summary = format!("the {changed}, each time while the previous leader was still running");
     let times: Vec<String> = changes.iter().map(|change| rfc3339(change.at)).collect();
     let was_without = changes.iter().any(|change| change.was_without);
     let mut bad = Bad::new(Severity::Warning, claim, summary)

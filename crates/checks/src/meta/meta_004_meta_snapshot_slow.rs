@@ -1,4 +1,4 @@
-//! `META_004`: writing down all streams and consumers takes long.
+//! `META_004`: snapshots of the meta group are slow.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{JetStream, jetstream};
@@ -7,12 +7,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Verb};
+use crate::verdict::{Claim, Command, Judging, Reading, Verb};
+use crate::words::duration_ms;
 
 pub(super) static CHECK: Check = Check {
     code: "META_004",
     slug: "meta-snapshot-slow",
-    title: "the meta group takes long to write down all streams and consumers",
+    title: "snapshots of the meta group are slow",
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&SLOW, &VERY_SLOW],
@@ -22,10 +23,10 @@ pub(super) static CHECK: Check = Check {
 };
 
 pub(super) static SLOW: Threshold =
-    Threshold::seconds("slow", 5, "a snapshot that takes so long is slow");
+    Threshold::seconds("slow", 5, "duration of a meta snapshot at which it counts as slow");
 
 static VERY_SLOW: Threshold =
-    Threshold::seconds("very_slow", 30, "a snapshot that takes so long is critical");
+    Threshold::seconds("very_slow", 30, "duration of a meta snapshot at which it is critical");
 
 struct MetaSnapshotSlow;
 
@@ -43,18 +44,31 @@ impl RowCheck for MetaSnapshotSlow {
         if row.get(jetstream::META_SNAPSHOT).is_err() {
             return Ok(Outcome::NotApplicable);
         }
-        let took_ms = row.get(jetstream::META_SNAPSHOT_TOOK)? / 1_000_000;
+        let took_ns = row.get(jetstream::META_SNAPSHOT_TOOK)?;
+        let slow_ns = at.settings.count(&SLOW).saturating_mul(1_000_000);
+        let reading = Reading::nanoseconds("meta snapshot duration", took_ns);
+        at.measure(seen.subject(), reading.limit("threshold", slow_ns));
+        let took_ms = took_ns / 1_000_000;
         let is_over = |threshold| took_ms >= at.settings.count(threshold);
         if !is_over(&SLOW) {
             return Ok(Outcome::Ok);
         }
         let severity = if is_over(&VERY_SLOW) { Severity::Critical } else { Severity::Warning };
-        let seconds = took_ms / 1000;
-        let claim =
-            Claim::new(Verb::BE, "slow to write snapshots", "look at the disk of its leader")
-                .detail(format!("the last one took {seconds} s"))
-                .then("delete streams and consumers that nobody uses");
-        let summary = format!("the last snapshot of all streams and consumers took {seconds} s");
+        let took = format!(
+            "took {} (threshold {})",
+            duration_ms(i64::try_from(took_ms).unwrap_or(i64::MAX)),
+            duration_ms(at.settings.millis(&SLOW))
+        );
+        let step = "check the disk latency and the CPU load of the meta leader";
+        let claim = Claim::new(Verb::HAVE, "slow snapshots", step)
+            .run(Command::new("nats server report jetstream"))
+            .then(
+                "delete unused streams and consumers, because every snapshot includes all of them",
+            )
+            .detail(format!("the last one {took}"))
+            .afterwards("to find the cause, search the log of the meta leader for \"Metalayer\"");
+        let summary =
+            format!("the last meta snapshot of all stream and consumer assignments {took}");
         Bad::new(severity, claim, summary).into()
     }
 }

@@ -1,4 +1,4 @@
-//! `META_005`: the meta group has many streams and consumers to keep.
+//! `META_005`: the meta group manages a large number of streams and consumers.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{JetStream, jetstream};
@@ -8,12 +8,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Verb};
+use crate::verdict::{Claim, Command, Judging, Reading, Verb};
+use crate::words::number;
 
 pub(super) static CHECK: Check = Check {
     code: "META_005",
     slug: "meta-state-growth",
-    title: "the meta group keeps many streams and consumers",
+    title: "the meta group manages a large number of streams and consumers",
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&ASSETS, &SLOW],
@@ -22,8 +23,11 @@ pub(super) static CHECK: Check = Check {
     ..ON_META_GROUPS
 };
 
-static ASSETS: Threshold =
-    Threshold::count("assets", 5000, "so many replicas of streams and consumers are many");
+static ASSETS: Threshold = Threshold::count(
+    "assets",
+    5000,
+    "number of stream and consumer replicas at which it is reported",
+);
 
 struct MetaStateGrowth;
 
@@ -48,16 +52,33 @@ impl RowCheck for MetaStateGrowth {
         let all = streams.saturating_add(consumers);
         let silent = seen.silent_members().next().map(|name| seen.attendance().hidden_by(name));
         let first = if silent.is_none() { *past.get_or_insert(all) } else { past.unwrap_or(all) };
-        if all < at.settings.count(&ASSETS) {
+        let most = at.settings.count(&ASSETS);
+        if silent.is_none() || all >= most {
+            let reading = Reading::count("stream and consumer replicas", all);
+            at.measure(seen.subject(), reading.limit("threshold", most));
+        }
+        if all < most {
             return silent.map_or(Ok(Outcome::Ok), Err);
         }
         let has_grown = all.saturating_mul(2) >= first.saturating_mul(3);
         let is_slow = took_ms >= at.settings.count(&SLOW);
         let severity = if has_grown || is_slow { Severity::Warning } else { Severity::Info };
-        let step = "find clients that make a stream or consumer for each request";
-        let claim = Claim::new(Verb::HAVE, "many streams and consumers", step)
-            .detail(format!("{all} replicas of them"));
-        let summary = format!("{streams} replicas of streams and {consumers} of consumers");
+        let step = "look for applications that create a stream or consumer per request, and set inactive_threshold on their consumers";
+        let grown = if has_grown && first < all {
+            format!(", up from {}", number(first))
+        } else {
+            String::new()
+        };
+        let replicas = format!("{} replicas{grown} (threshold {})", number(all), number(most));
+        let claim = Claim::new(Verb::HAVE, "a large number of streams and consumers", step)
+            .run(Command::new("nats server report jetstream"))
+            .detail(replicas.as_str())
+            .afterwards("to find the cause, check which applications created streams or consumers");
+        let summary = format!(
+            "the servers hold {replicas}: {} of streams and {} of consumers",
+            number(streams),
+            number(consumers)
+        );
         Bad::new(severity, claim, summary)
             .detail("streams", streams)
             .detail("consumers", consumers)

@@ -1,4 +1,4 @@
-//! `META_006`: the meta group has lost its quorum or its leader.
+//! `META_006`: the meta group has lost quorum or has no leader.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::JetStream;
@@ -13,7 +13,7 @@ use crate::verdict::Judging;
 pub(super) static CHECK: Check = Check {
     code: "META_006",
     slug: "meta-quorum-lost",
-    title: "the meta group has lost its quorum or its leader",
+    title: "the meta group has lost quorum or has no leader",
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&SILENT_AFTER],

@@ -1,4 +1,4 @@
-//! `META_007`: the meta group has an even number of members.
+//! `META_007`: the meta group has an even number of peers.
 
 use std::collections::BTreeMap;
 
@@ -9,12 +9,13 @@ use smol_str::SmolStr;
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Verb};
+use crate::verdict::{Claim, Command, Judging, Verb};
+use crate::words::quantity;
 
 pub(super) static CHECK: Check = Check {
     code: "META_007",
     slug: "meta-even-size",
-    title: "the meta group has an even number of members",
+    title: "the meta group has an even number of peers",
     severity: Severity::Info,
     category: "Consistency",
     scan: scan::<MetaEvenSize>(),
@@ -36,15 +37,25 @@ impl RowCheck for MetaEvenSize {
         }
         let severity = if size == 2 { Severity::Warning } else { Severity::Info };
         let spare = (size / 2).saturating_sub(1);
-        let claim = Claim::new(Verb::HAVE, "an even number of members", "add or remove one")
-            .detail(format!("{size}, of which {spare} may fail"));
+        let smaller = size.max(1) - 1;
+        let failures = if spare == 0 {
+            "no failure".to_owned()
+        } else {
+            quantity(spare, "failure", "failures")
+        };
+        let step = "add a JetStream server, so that the number of peers is odd";
+        let claim = Claim::new(Verb::HAVE, "an even number of peers", step)
+            .run(Command::new("nats server report jetstream"))
+            .detail(format!("{size} peers tolerate {failures}, the same as {smaller}"))
+            .afterwards("to find the cause, check which JetStream servers were added or removed");
         let decisive = decisive(seen, size);
         let without = match decisive.len() {
             0 => String::new(),
-            _ => format!("; without cluster {} nothing goes on", decisive.join(" or ")),
+            _ => format!("; losing cluster {} loses quorum", decisive.join(" or ")),
         };
-        let smaller = size.max(1) - 1;
-        let summary = format!("of {size} members {spare} may fail, as with {smaller}{without}");
+        let summary = format!(
+            "a meta group of {size} peers tolerates {failures}, the same as one of {smaller}{without}"
+        );
         Bad::new(severity, claim, summary)
             .detail("spare", spare)
             .detail("decisive", decisive.iter().map(SmolStr::as_str).collect::<Vec<_>>())

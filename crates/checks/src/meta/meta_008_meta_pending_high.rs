@@ -1,4 +1,4 @@
-//! `META_008`: many requests to create or change streams and consumers wait.
+//! `META_008`: many JetStream API requests are pending on the meta leader.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{JetStream, jetstream, server};
@@ -7,12 +7,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Reason, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
+use crate::words::number;
 
 pub(super) static CHECK: Check = Check {
     code: "META_008",
     slug: "meta-pending-high",
-    title: "many requests to create or change streams and consumers wait",
+    title: "many JetStream API requests are pending on the meta leader",
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&PENDING],
@@ -21,7 +22,8 @@ pub(super) static CHECK: Check = Check {
     ..ON_META_GROUPS
 };
 
-static PENDING: Threshold = Threshold::count("pending", 500, "so many requests that wait are many");
+static PENDING: Threshold =
+    Threshold::count("pending", 500, "number of pending requests at which it is reported");
 
 struct MetaPendingHigh;
 
@@ -38,6 +40,8 @@ impl RowCheck for MetaPendingHigh {
     fn judge(seen: &Seen<'_, JetStream>, (): &mut (), at: &Judging<'_>) -> Judged {
         let row = seen.row()?;
         let (late, most) = (row.get(jetstream::META_PENDING)?, at.settings.count(&PENDING));
+        let reading = Reading::count("pending JetStream API requests", late);
+        at.measure(seen.subject(), reading.limit("threshold", most));
         if late < most {
             return Ok(Outcome::Ok);
         }
@@ -50,15 +54,31 @@ impl RowCheck for MetaPendingHigh {
             return Ok(Outcome::Ok);
         }
         let changes = row.get(jetstream::META_PENDING_CHANGES).ok();
-        let kind = match changes {
-            Some(changes) if changes.saturating_mul(2) >= late => "changes",
-            Some(_) => "questions",
-            None => "requests",
+        let (kind, mostly) = match changes {
+            Some(changes) if changes.saturating_mul(2) >= late => {
+                ("changes", ", mostly create, update or delete")
+            }
+            Some(_) => ("questions", ", mostly info requests"),
+            None => ("requests", ""),
         };
-        let step = "find the client that creates or asks for streams and consumers all the time";
-        let claim =
-            Claim::new(Verb::HAVE, "many waiting requests", step).detail(format!("{late} {kind}"));
-        let summary = format!("{late} {kind} wait at the leader, and {early} did moments before");
+        let step = "find the account that sends the most JetStream API requests (api.total)";
+        let (late, most) = (number(late), number(most));
+        let claim = Claim::new(Verb::HAVE, "a backlog of JetStream API requests", step)
+            .run(Command::new("nats server request jetstream --accounts"))
+            .then(
+                Phrase::from("check the disk latency and the CPU load of the meta leader, ")
+                    .name(leader.name()),
+            )
+            .detail(format!("{late} pending{mostly} (threshold {most})"))
+            .afterwards(
+                Phrase::from("to find the cause, search the log of ")
+                    .name(leader.name())
+                    .text(" for \"limit reached, dropping\" and \"took too long\""),
+            );
+        let summary = format!(
+            "{late} requests are pending on the meta leader{mostly}, and {} were moments earlier (threshold {most})",
+            number(early)
+        );
         Bad::new(Severity::Warning, claim, summary)
             .kind(kind)
             .facts(leader.facts(&[], &[server::JS_META_PENDING.declared()]))

@@ -1,4 +1,4 @@
-//! `OPT_IDLE_002`: nobody writes to a stream or reads from it.
+//! `OPT_IDLE_002`: a stream is inactive.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::{
@@ -10,12 +10,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb, millis_between};
+use crate::words::no_less_than;
 
 pub(super) static CHECK: Check = Check {
     code: "OPT_IDLE_002",
     slug: "inactive-stream",
-    title: "nobody writes to a stream or reads from it",
+    title: "a stream is inactive",
     severity: Severity::Info,
     category: "Health",
     thresholds: &[&IDLE_AFTER],
@@ -24,8 +25,13 @@ pub(super) static CHECK: Check = Check {
     ..ON_STREAMS
 };
 
-static IDLE_AFTER: Threshold =
-    Threshold::seconds("idle_after", 30 * 86_400, "a stream without a message for so long is idle");
+static IDLE_AFTER: Threshold = Threshold::seconds(
+    "idle_after",
+    30 * 86_400,
+    "time without a new message after which a stream counts as inactive",
+);
+
+const DAY_MS: i64 = 86_400_000;
 
 struct InactiveStream;
 
@@ -63,6 +69,9 @@ impl RowCheck for InactiveStream {
             created => written.max(created?),
         };
         let idle_ms = millis_between(last, now);
+        let nanoseconds = |ms: i64| u64::try_from(ms).unwrap_or(0).saturating_mul(1_000_000);
+        let reading = Reading::nanoseconds("time since the last message", nanoseconds(idle_ms));
+        at.measure(stream.subject(), reading.limit("threshold", nanoseconds(limit)));
         let is_read = reads.moved_within(&row, now, limit);
         if idle_ms < limit || is_read == Some(true) {
             return Ok(Outcome::Ok);
@@ -70,26 +79,33 @@ impl RowCheck for InactiveStream {
         if is_read.is_none() {
             return Err(Reason::HistoryShort.into());
         }
-        idle(stream, last, idle_ms / 86_400_000)
+        idle(stream, last, idle_ms)
     }
 }
 
-fn idle(stream: &Seen<'_, Stream>, last: Timestamp, days: i64) -> Judged {
-    let step = Phrase::from("ask its owner whether ").subject().text(" is still needed");
+fn idle(stream: &Seen<'_, Stream>, last: Timestamp, idle_ms: i64) -> Judged {
+    let step = Phrase::from("check whether any application still needs ").subject();
     let is_empty = stream.get(stream::MESSAGES)? == 0;
-    let state = if is_empty { "empty, and " } else { "" };
-    let claim =
-        Claim::new(Verb::BE, "idle", step).detail(format!("{state}no message for {days} days"));
-    // A copy is idle because its origin is.
+    let state = if is_empty { "empty, " } else { "" };
+    let time = match idle_ms / DAY_MS {
+        0 => no_less_than(idle_ms),
+        days => no_less_than(days * DAY_MS),
+    };
+    let claim = Claim::new(Verb::BE, "inactive", step)
+        .run(Command::new("nats stream info {stream}"))
+        .detail(format!("{state}no new message for {time}"));
+    // A mirror is idle because its source is.
     let (mirror, sources) = (stream.get(stream::MIRROR)?, stream.get(stream::SOURCES)?);
     let origins = Some(&mirror).filter(|name| !name.is_empty()).into_iter().chain(sources.iter());
     let origins = origins.filter_map(|name| stream.sibling(None, name));
     let origins = origins.map(|origin| Subject::clone(origin.subject()));
     let claim = claim.explained_by_any("OPT_IDLE_002", origins);
     let gain = stream.get(stream::BYTES)?.saturating_mul(stream.get(stream::REPLICAS)?);
-    Bad::new(Severity::Info, claim, format!("the last message came at {last}, {days} days ago"))
-        .detail("gain", gain)
-        .into()
+    let since = last.strftime("%Y-%m-%d %H:%M:%S");
+    let summary = format!(
+        "the stream has received no message for {time}, since {since} UTC, and no consumer was seen to read from it"
+    );
+    Bad::new(Severity::Info, claim, summary).detail("gain", gain).into()
 }
 
 /// What consumers read from a stream.

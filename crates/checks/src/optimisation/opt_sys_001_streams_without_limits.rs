@@ -1,17 +1,18 @@
-//! `OPT_SYS_001`: a stream has no limit.
+//! `OPT_SYS_001`: a stream has no retention limits.
 
 use nats_hindsight_model::rows::tables::{Account, Stream, stream};
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::report::Severity;
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "OPT_SYS_001",
     slug: "streams-without-limits",
-    title: "a stream has no limit",
+    title: "a stream has no retention limits",
     severity: Severity::Info,
     category: "Saturation",
     scan: scan::<StreamsWithoutLimits>(),
@@ -37,7 +38,7 @@ impl RowCheck for StreamsWithoutLimits {
         stream::account::MAX_MEMORY.declared(),
     ];
 
-    fn judge(stream: &Seen<'_, Stream>, (): &mut (), _: &Judging<'_>) -> Judged {
+    fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
         let name = stream.subject().short_name();
         let is_store = ["KV_", "OBJ_", "$MQTT_"].iter().any(|of| name.starts_with(of));
         if stream.get(stream::SEALED)? || is_store {
@@ -51,16 +52,21 @@ impl RowCheck for StreamsWithoutLimits {
         if stream.get(stream::MAX_AGE)? > 0 || limits.iter().any(|limit| *limit > 0) {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("decide how long messages of ")
-            .subject()
-            .text(" are needed, and set max_age");
-        let claim = Claim::new(Verb::HAVE, "no limit", step)
-            .explained_by("OPT_IDLE_002", Subject::clone(stream.subject()));
+        let bytes = stream.get(stream::BYTES)?;
+        at.measure(stream.subject(), Reading::bytes("stream size", bytes));
+        let step = Phrase::from("set max_age or max_bytes on ").subject().text(
+            ". The command only previews a max_age of 30 days; applying it would delete older messages",
+        );
+        let claim = Claim::new(Verb::HAVE, "no retention limits", step)
+            .run(Command::new("nats stream edit {stream} --max-age=30d --dry-run"))
+            .detail("no max_age, max_bytes or max_msgs")
+            // An inactive stream does not grow, so limits are the lesser question.
+            .same_as("OPT_IDLE_002");
         let until = until(&stream.row()?);
-        let gain = stream.get(stream::BYTES)?.saturating_mul(stream.get(stream::REPLICAS)?);
-        Bad::new(Severity::Info, claim, format!("it grows until {until}"))
-            .detail("gain", gain)
-            .into()
+        let gain = bytes.saturating_mul(stream.get(stream::REPLICAS)?);
+        let summary =
+            format!("the stream holds {} and can grow until {until}", words::bytes(bytes));
+        Bad::new(Severity::Info, claim, summary).detail("gain", gain).into()
     }
 }
 
@@ -72,8 +78,8 @@ fn until(stream: &Row<'_, Stream>) -> &'static str {
         Ok(u64::MAX) => "its servers are full",
         // JSZ has 0 for an account with tiered limits, and its tier may have none.
         Ok(0) | Err(_) => {
-            "its servers are full, or it reaches a limit of its account if there is one"
+            "its servers are full, or its account reaches a storage limit, if it has one"
         }
-        Ok(_) => "its account has no room left",
+        Ok(_) => "its account reaches its storage limit",
     }
 }

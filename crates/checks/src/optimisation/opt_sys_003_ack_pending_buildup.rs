@@ -1,4 +1,4 @@
-//! `OPT_SYS_003`: clients have nearly as many messages as they may, and acknowledge them slowly or not at all.
+//! `OPT_SYS_003`: a consumer is at or near max_ack_pending.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
@@ -6,15 +6,17 @@ use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
 use crate::check::Check;
 use crate::kit::{
     Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen, is_idle, scan,
+    unprocessed,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Suspicion, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Suspicion, Verb};
+use crate::words::number;
 
 pub(super) static CHECK: Check = Check {
     code: "OPT_SYS_003",
     slug: "ack-pending-buildup",
-    title: "clients take messages and do not acknowledge them",
+    title: "a consumer is at or near max_ack_pending",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE],
@@ -23,8 +25,11 @@ pub(super) static CHECK: Check = Check {
     ..ON_CONSUMERS
 };
 
-static SHARE: Threshold =
-    Threshold::percent("share", 80, "unacknowledged messages, as a part of `max_ack_pending`");
+static SHARE: Threshold = Threshold::percent(
+    "share",
+    80,
+    "share of max_ack_pending at which outstanding acks are reported",
+);
 
 /// Who allows no more than this keeps messages in order, and is at the limit nearly all the time.
 const BY_DESIGN: u64 = 10;
@@ -60,6 +65,9 @@ impl RowCheck for AckPendingBuildup {
             return Ok(Outcome::NotApplicable);
         }
         let (taken, waiting) = (row.get(consumer::ACK_PENDING)?, row.get(consumer::PENDING)?);
+        let reading = Reading::count("outstanding acks", taken);
+        at.measure(seen.subject(), reading.limit("max_ack_pending", most));
+        let acks = || format!("{} of {}", number(taken), number(most));
         let share = u128::from(taken) * 100 / u128::from(most);
         let is_near = waiting > 0 && share >= u128::from(at.settings.count(&SHARE));
         let now = row.get(consumer::DELIVERED_SEQ).ok().zip(row.get(consumer::ACKED).ok());
@@ -67,44 +75,54 @@ impl RowCheck for AckPendingBuildup {
         if !is_near {
             return Ok(Outcome::Ok);
         } else if now.is_some() && before == now && taken >= most {
-            return stalled(detail(taken, waiting)).columns(Self::COLUMNS[..CITED].to_vec()).into();
+            return stalled(&acks(), waiting).columns(Self::COLUMNS[..CITED].to_vec()).into();
         } else if at.context.previous.is_none() {
             let is_at_limit = taken >= most && (most > BY_DESIGN || is_idle(&row, IDLE_MS));
             return Err(Hidden::from(Reason::FirstEpoch)
-                .suspecting(is_at_limit.then(|| at_limit(taken, waiting))));
+                .suspecting(is_at_limit.then(|| at_limit(&acks(), waiting))));
         }
         if now.is_none() {
             Err(Reason::FieldUnseen.into())
         } else if most > BY_DESIGN {
-            slow(detail(taken, waiting)).columns(Self::COLUMNS[..CITED].to_vec()).into()
+            slow(&acks(), waiting).columns(Self::COLUMNS[..CITED].to_vec()).into()
         } else {
             Ok(Outcome::Ok)
         }
     }
 }
 
-fn at_limit(taken: u64, waiting: u64) -> Suspicion {
-    let what = format!(
-        "at max_ack_pending, with {taken} outstanding acks and {waiting} unprocessed messages"
-    );
+const INFO: &str = "nats consumer info {stream} {consumer}";
+
+/// `acks` is the number of outstanding acks with its limit: `20 of 20`.
+fn at_limit(acks: &str, waiting: u64) -> Suspicion {
+    let what = format!("at max_ack_pending ({acks}) with {}", unprocessed(waiting));
     Suspicion::new(Verb::BE, what, SECOND_LOOK)
 }
 
-fn detail(taken: u64, waiting: u64) -> String {
-    format!("{taken} messages not acknowledged, {waiting} more waiting")
-}
-
-fn stalled(detail: String) -> Bad {
-    let step = Phrase::from("find out why the clients of ").subject().text(" acknowledge nothing");
-    let claim = Claim::new(Verb::BE, "stalled", step).detail(detail);
-    let summary = "its clients have as many messages as they may, and acknowledged none since the \
-                   epoch before; it delivers no other";
+fn stalled(acks: &str, waiting: u64) -> Bad {
+    let step = Phrase::from("check why the clients of ")
+        .subject()
+        .text(" do not ack: they may be hung, failing or disconnected");
+    let waiting = unprocessed(waiting);
+    let claim = Claim::new(Verb::BE, "stalled", step)
+        .run(Command::new(INFO))
+        .detail(format!("max_ack_pending reached ({acks}), {waiting}"))
+        .afterwards(Phrase::from("to find the cause, read the logs of the clients of ").subject());
+    let summary = format!(
+        "max_ack_pending is reached ({acks}) and the ack floor has not advanced since the previous snapshot, \
+         which holds back {waiting}"
+    );
     Bad::new(Severity::Warning, claim, summary).kind("stalled")
 }
 
-fn slow(detail: String) -> Bad {
-    let step = Phrase::from("start more clients of ").subject();
-    let claim = Claim::new(Verb::HAVE, "clients that cannot keep up", step).detail(detail);
-    let summary = "its clients have nearly as many messages as they may, and work on them";
+fn slow(acks: &str, waiting: u64) -> Bad {
+    let step = Phrase::from("add clients to ").subject().text(", or speed up their processing");
+    let waiting = unprocessed(waiting);
+    let claim = Claim::new(Verb::HAVE, "clients that cannot keep up", step)
+        .run(Command::new(INFO))
+        .detail(format!("{acks} outstanding acks (max_ack_pending), {waiting}"));
+    let summary = format!(
+        "the consumer has {acks} outstanding acks that max_ack_pending allows, and {waiting}"
+    );
     Bad::new(Severity::Info, claim, summary).kind("slow")
 }

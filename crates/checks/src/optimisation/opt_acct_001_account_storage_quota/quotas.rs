@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::{Column, Declared, KeptRow, Row};
 use smol_str::SmolStr;
 
 use crate::kit::{Domain, Hidden, Seen, ToldRow};
+use crate::report::Sentence;
 use crate::verdict::{Fact, Reason};
 
 /// The columns that limits and usage are in.
@@ -78,6 +79,44 @@ pub(super) fn quotas(account: &Seen<'_, Account>) -> (Vec<Quota>, Option<Hidden>
     (all, hidden)
 }
 
+/// The streams that count against a limit, each with the bytes that it uses or else reserves of it.
+pub(super) fn streams(
+    account: &Seen<'_, Account>,
+    quota: &Quota,
+    is_used: bool,
+) -> Vec<(Sentence, u64)> {
+    let share = |row: Row<'_, Stream>| {
+        let copies = copies(&row, quota.in_memory, quota.tier).ok()??;
+        let bytes = if is_used {
+            row.get(stream::BYTES).ok()?
+        } else {
+            u64::try_from(row.get(stream::MAX_BYTES).ok()?).ok()?
+        };
+        Some((Sentence::default().name(row.text(stream::NAME)?), bytes.saturating_mul(copies)))
+    };
+    let domain = account.context().domains.get(&quota.domain).into_iter();
+    domain
+        .flat_map(|domain| &domain.streams)
+        .filter_map(KeptRow::row::<Stream>)
+        .filter_map(share)
+        .collect()
+}
+
+/// How often a stream counts against a limit; `None` if it falls under another one. A tier counts each of its
+/// streams once, and the limit of a whole account counts every replica.
+fn copies(
+    row: &Row<'_, Stream>,
+    in_memory: bool,
+    tier: Option<u64>,
+) -> Result<Option<u64>, Hidden> {
+    let replicas = row.get(stream::REPLICAS)?.max(1);
+    let is_other = (row.get(stream::STORAGE)? == "memory") != in_memory;
+    if is_other || tier.is_some_and(|tier| tier != replicas) {
+        return Ok(None);
+    }
+    Ok(Some(if tier.is_some() { 1 } else { replicas }))
+}
+
 /// Collects the limits of one domain.
 struct Found<'a> {
     name: &'a SmolStr,
@@ -123,8 +162,7 @@ impl<'a> Found<'a> {
         Ok(())
     }
 
-    /// What the streams of one storage type hold and reserve. A tier counts each of its streams once, and the
-    /// limit of a whole account counts every replica. `total` is what the account uses of that type.
+    /// What the streams of one storage type hold and reserve. `total` is what the account uses of that type.
     fn sums(&self, in_memory: bool, tier: Option<u64>, total: u64) -> Result<Sums, Hidden> {
         // JSZ was requested without streams.
         if total > 0 && self.domain.streams.is_empty() {
@@ -132,12 +170,7 @@ impl<'a> Found<'a> {
         }
         let mut sums = Sums { used: 0, reserved: 0 };
         for row in self.domain.streams.iter().filter_map(KeptRow::row::<Stream>) {
-            let replicas = row.get(stream::REPLICAS)?.max(1);
-            let is_other = (row.get(stream::STORAGE)? == "memory") != in_memory;
-            if is_other || tier.is_some_and(|tier| tier != replicas) {
-                continue;
-            }
-            let copies = if tier.is_some() { 1 } else { replicas };
+            let Some(copies) = copies(&row, in_memory, tier)? else { continue };
             let max_bytes = u64::try_from(row.get(stream::MAX_BYTES)?).unwrap_or(0);
             sums.used = sums.used.saturating_add(row.get(stream::BYTES)?);
             sums.reserved = sums.reserved.saturating_add(max_bytes.saturating_mul(copies));

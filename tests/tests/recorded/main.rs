@@ -27,6 +27,7 @@ mod hint_001;
 mod hint_002;
 mod hint_004;
 mod hostile;
+mod jetstream_claims;
 mod manual;
 mod mutations;
 mod old_servers;

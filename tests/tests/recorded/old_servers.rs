@@ -63,7 +63,7 @@ fn an_overloaded_cluster_of_2_9_has_its_findings() {
     ];
     assert_eq!(findings(&judged), expected);
     assert_eq!(judged.finding("SERVER_004", "C/n1").details["kind"], "unspecified");
-    assert!(unproven(&judged, "JETSTREAM_015").ends_with("has never seen its origin GONE"));
+    assert!(unproven(&judged, "JETSTREAM_015").ends_with("has never seen its source GONE"));
 }
 
 #[test]
@@ -183,7 +183,7 @@ fn a_consumer_without_ts_is_timed_by_its_jsz() {
         unproven(&judge(&[jsz]), "HINT_012")
     };
     assert!(says(1, 5).contains("5 unprocessed messages and waiting clients"));
-    assert!(says(0, 10_000).contains("10000 unprocessed messages, no waiting client"));
+    assert!(says(0, 10_000).contains("10,000 unprocessed messages, no waiting client"));
     assert_eq!(says(0, 9_999), "");
 }
 

@@ -174,17 +174,19 @@ fn too_long<E: Event>(messages: u64, (silent_ms, limit_ns): (i64, u64), is_exact
         (step, "to find the cause, read the logs of the publishers".into())
     };
     let (what, time, set) = (E::WHAT, no_less_than(silent_ms), E::KEY.set_to(limit_ns));
-    let last = if is_exact {
-        format!("last {what} {time} ago")
-    } else {
-        format!("no {what} for at least {time}")
-    };
+    let last = if is_exact { format!("last one {time} ago") } else { format!("none for {time}") };
     let claim = Claim::new(Verb::HAVE, format!("no recent {what}"), step)
         .run(Command::new(INFO))
         .detail(format!("{last} ({set})"))
         .afterwards(afterwards);
-    let waiting = quantity(messages, "message is", "messages are");
-    let summary = format!("{last} ({set}); {waiting} unprocessed or waiting for an ack");
+    let time = if is_exact { time } else { format!("at least {time}") };
+    let waiting = match messages {
+        0 => "no message is".to_owned(),
+        _ => quantity(messages, "message is", "messages are"),
+    };
+    let summary = format!(
+        "the consumer has had no {what} for {time} ({set}); {waiting} unprocessed or waiting for an ack"
+    );
     Bad::new(Severity::Critical, claim, summary)
         .detail("silent_s", silent_ms / 1000)
         .detail("limit_s", limit_ns / 1_000_000_000)

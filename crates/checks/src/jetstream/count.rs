@@ -6,7 +6,7 @@ use crate::kit::monitor::{Key, Owned};
 use crate::kit::{Bad, Judged, Outcome, Seen};
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
-use crate::words::quantity;
+use crate::words::{number, quantity};
 
 /// The finding that a number of sources or replicas is not what `key` asks for.
 pub(super) fn differs((one, many): (&str, &str), count: u64, (key, wanted): (&Key, u64)) -> Bad {
@@ -17,7 +17,7 @@ pub(super) fn differs((one, many): (&str, &str), count: u64, (key, wanted): (&Ke
     let (counted, set) = (quantity(count, one, many), key.set_to(wanted));
     let claim = Claim::new(Verb::HAVE, format!("too {how} {many}"), step)
         .run(Command::new("nats stream info {stream}"))
-        .detail(format!("{counted} ({set})"))
+        .detail(format!("{} ({set})", number(count)))
         .afterwards(Phrase::from("to find the cause, check who edited or moved ").subject());
     Bad::new(Severity::Critical, claim, format!("the stream has {counted}, but {set}"))
         .detail("count", count)
@@ -68,7 +68,7 @@ impl Counted {
         let claim =
             Claim::new(Verb::HAVE, format!("too {how} {many}"), Phrase::from(step).subject())
                 .run(Command::new("nats stream info {stream}"))
-                .detail(format!("{counted} ({set})"))
+                .detail(format!("{} ({set})", number(count)))
                 .afterwards(
                     Phrase::from("to find the cause, check what was published to or removed from ")
                         .subject(),

@@ -57,13 +57,13 @@ impl RowCheck for MirrorNotFollowing {
             return Err(reason.into());
         };
         let now = (row.get(stream::LAST_SEQ)?, missing(&origin, &row)?);
-        at.measure(mirror.subject(), Reading::count("missing messages", now.1));
         let before = place.replace(now);
         let is_ahead = now.0 > origin.get(stream::LAST_SEQ)?
             && row.get(stream::LAST_TS)? < origin.get(stream::CREATED)?;
         if is_ahead || has_foreign_sequence(&row)? {
             return another_source(&origin, at);
         }
+        at.measure(mirror.subject(), Reading::count("missing messages", now.1));
         let Some((last, missed)) = before else {
             return Err(Reason::FirstEpoch.into());
         };

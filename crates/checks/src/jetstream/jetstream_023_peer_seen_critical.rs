@@ -60,7 +60,7 @@ impl Watch for PeerSeen {
                     server,
                     by: if never { u64::MAX } else { active },
                     words: if never {
-                        "not seen since the leader was elected".to_owned()
+                        "not seen by this leader".to_owned()
                     } else {
                         format!(
                             "last seen {} ago",

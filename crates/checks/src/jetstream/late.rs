@@ -39,6 +39,7 @@ impl Late {
         } else {
             (format!("{state} replicas on "), Phrase::default().name(name).text(" "))
         };
+        let has = format!("the stream has {what}");
         let what = Phrase::from(what).names(&names);
         let search =
             |words: &str| Phrase::from(words).name(name).text(" for \"Catchup for stream\"");
@@ -60,9 +61,9 @@ impl Late {
             claim.detail(detail.text(&format!("{} ({limit})", worst.words))).afterwards(afterwards);
         let claim = explained(claim, stream, std::slice::from_ref(name));
         let words: Vec<String> =
-            all.iter().map(|late| format!("replica on {}: {}", late.server, late.words)).collect();
+            all.iter().map(|late| format!("{}, {}", late.server, late.words)).collect();
         let rows: Vec<Value> = all.iter().map(|late| late.row.clone()).collect();
-        Bad::new(severity, claim, format!("{} ({limit})", words.join("; ")))
+        Bad::new(severity, claim, format!("{has}{} ({limit})", words.join(", and on ")))
             .columns(Vec::new())
             .detail("replicas", rows)
             .facts(all.into_iter().flat_map(|late| late.facts))

@@ -96,7 +96,7 @@ impl Limit {
         };
         let (step, command) = effect.first_step(setting);
         let raise = format!(
-            "if the servers have room, raise {setting}. The command previews twice the limit; run it without --dry-run to apply it"
+            "preview a {setting} twice as high. If the servers have room for it, apply it without --dry-run"
         );
         let preview = Command::new("nats stream edit {stream} --dry-run").flag(
             &format!("--{}", setting.replace('_', "-")),

@@ -1,4 +1,4 @@
-//! What a stream copies from, as its leader sees it: the origin of a mirror, or its sources.
+//! What a stream copies from, as its leader sees it: the stream that it mirrors, or its sources.
 
 use nats_hindsight_model::rows::tables::{JetStream, Source, Stream, jetstream, source, stream};
 use nats_hindsight_model::rows::{Declared, Row};

@@ -128,7 +128,6 @@ fn flapping(changes: &[Change], seen: &Seen<'_, JetStream>) -> Bad {
     let claim = Claim::new(Verb::HAVE, "a flapping leader", step)
         .run(Command::new("nats server report cpu"))
         .then(search)
-        .at_that_time()
         .detail(format!("the {changed}, without a restart"))
         .afterwards(format!("to find the cause, {search}"));
     let summary = format!("the {changed}, each time while the previous leader was still running");

@@ -55,9 +55,7 @@ impl RowCheck for MetaPendingHigh {
         }
         let changes = row.get(jetstream::META_PENDING_CHANGES).ok();
         let (kind, mostly) = match changes {
-            Some(changes) if changes.saturating_mul(2) >= late => {
-                ("changes", ", mostly create, update or delete")
-            }
+            Some(changes) if changes.saturating_mul(2) >= late => ("changes", ", mostly changes"),
             Some(_) => ("questions", ", mostly info requests"),
             None => ("requests", ""),
         };

@@ -59,13 +59,14 @@ impl RowCheck for StreamsWithoutLimits {
         );
         let claim = Claim::new(Verb::HAVE, "no retention limits", step)
             .run(Command::new("nats stream edit {stream} --max-age=30d --dry-run"))
-            .detail("no max_age, max_bytes or max_msgs")
             // An inactive stream does not grow, so limits are the lesser question.
             .same_as("OPT_IDLE_002");
         let until = until(&stream.row()?);
         let gain = bytes.saturating_mul(stream.get(stream::REPLICAS)?);
-        let summary =
-            format!("the stream holds {} and can grow until {until}", words::bytes(bytes));
+        let summary = format!(
+            "the stream has no max_age, max_bytes or max_msgs; it holds {} and can grow until {until}",
+            words::bytes(bytes)
+        );
         Bad::new(Severity::Info, claim, summary).detail("gain", gain).into()
     }
 }

@@ -84,7 +84,7 @@ impl RowCheck for AckPendingBuildup {
         if now.is_none() {
             Err(Reason::FieldUnseen.into())
         } else if most > BY_DESIGN {
-            slow(&acks(), waiting).columns(Self::COLUMNS[..CITED].to_vec()).into()
+            slow(&acks(), waiting, taken >= most).columns(Self::COLUMNS[..CITED].to_vec()).into()
         } else {
             Ok(Outcome::Ok)
         }
@@ -109,20 +109,20 @@ fn stalled(acks: &str, waiting: u64) -> Bad {
         .detail(format!("max_ack_pending reached ({acks}), {waiting}"))
         .afterwards(Phrase::from("to find the cause, read the logs of the clients of ").subject());
     let summary = format!(
-        "max_ack_pending is reached ({acks}) and the ack floor has not advanced since the previous snapshot, \
-         which holds back {waiting}"
+        "max_ack_pending is reached ({acks}) and the ack floor has not advanced since the previous snapshot; \
+         {waiting} cannot be delivered"
     );
     Bad::new(Severity::Warning, claim, summary).kind("stalled")
 }
 
-fn slow(acks: &str, waiting: u64) -> Bad {
+fn slow(acks: &str, waiting: u64, is_at_limit: bool) -> Bad {
     let step = Phrase::from("add clients to ").subject().text(", or speed up their processing");
     let waiting = unprocessed(waiting);
-    let claim = Claim::new(Verb::HAVE, "clients that cannot keep up", step)
+    let what = if is_at_limit { "at max_ack_pending" } else { "near max_ack_pending" };
+    let claim = Claim::new(Verb::BE, what, step)
         .run(Command::new(INFO))
-        .detail(format!("{acks} outstanding acks (max_ack_pending), {waiting}"));
-    let summary = format!(
-        "the consumer has {acks} outstanding acks that max_ack_pending allows, and {waiting}"
-    );
+        .detail(format!("{acks} outstanding acks, {waiting}"));
+    let summary =
+        format!("the clients do not keep up: the consumer is {what} ({acks}) and has {waiting}");
     Bad::new(Severity::Info, claim, summary).kind("slow")
 }

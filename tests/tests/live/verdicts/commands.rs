@@ -67,7 +67,7 @@ fn the_nats_tool_accepts_every_recommended_command() {
     for sources in ["crates/verdict/src", "crates/checks/src", "crates/analyzer/src"] {
         recommended(&workspace_root().join(sources), &mut commands);
     }
-    assert!(commands.contains("stream edit STREAM --replicas 3"), "{commands:#?}");
+    assert!(commands.contains("stream edit STREAM --replicas=3"), "{commands:#?}");
     assert!(commands.len() >= 15, "{commands:#?}");
     let refused: Vec<String> = commands.iter().filter_map(|one| try_command(one).err()).collect();
     assert!(refused.is_empty(), "{refused:#?}");

@@ -52,7 +52,7 @@ fn a_removed_peer_without_a_spare_server_is_found_and_the_advice_replaces_it() {
     .unwrap();
     let judged = verdicts();
     assert_eq!(judged.finding("HINT_017", "APP/ORDERS").details["missing"], 1);
-    assert!(told(&judged, "HINT_017", "APP/ORDERS").contains("--replicas 2"));
+    assert!(told(&judged, "HINT_017", "APP/ORDERS").contains("--replicas=2"));
 
     let archive = tempfile::tempdir().unwrap();
     let file = archive.path().join("audit.zip");

@@ -1,4 +1,4 @@
-//! `HINT_017`: a stream has fewer replicas than num_replicas.
+//! `HINT_017`: a stream has fewer replicas than `num_replicas`.
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::{Peer, Stream, StreamPeer, stream};

@@ -1,4 +1,4 @@
-//! `JETSTREAM_003`: a stream is at or near max_msgs.
+//! `JETSTREAM_003`: a stream is at or near `max_msgs`.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};

@@ -1,4 +1,4 @@
-//! `JETSTREAM_010`: a stream is at or near max_bytes.
+//! `JETSTREAM_010`: a stream is at or near `max_bytes`.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};

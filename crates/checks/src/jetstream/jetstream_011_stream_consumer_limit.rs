@@ -1,4 +1,4 @@
-//! `JETSTREAM_011`: a stream is at or near max_consumers.
+//! `JETSTREAM_011`: a stream is at or near `max_consumers`.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! `OPT_SYS_003`: a consumer is at or near max_ack_pending.
+//! `OPT_SYS_003`: a consumer is at or near `max_ack_pending`.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};

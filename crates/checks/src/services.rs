@@ -7,9 +7,10 @@ use nats_hindsight_model::services::{
 use smol_str::SmolStr;
 
 use super::subjects::{server, service};
-use crate::report::Subject;
+use crate::report::{Sentence, Subject};
 use crate::settings::{Pattern, Retired};
 use crate::verdict::{Judging, Reason};
+use crate::words;
 
 /// One service in one epoch.
 #[derive(Clone, Copy)]
@@ -82,7 +83,7 @@ impl<'a> ServiceView<'a> {
     pub(crate) fn judge_absent(&self, out: &mut Judging<'_>) -> bool {
         match &self.status.presence {
             Presence::NoInstances(_) => {
-                out.ended(self.subject(), "the service has no instance any more");
+                out.ended(self.subject(), "the service has no instances left");
                 true
             }
             Presence::Unknown(doubt) => {
@@ -111,6 +112,19 @@ impl<'a> ServiceView<'a> {
         let (account_id, name) = self.key();
         pattern.matches(&self.status.account, account_id, name)
     }
+}
+
+/// How many members have each version or the like: `3 instances on 1.3.0 and 1 on 1.2.0`.
+pub(crate) fn spread(
+    sides: &[(&str, usize)],
+    [one, many]: [&str; 2],
+    preposition: &str,
+) -> Sentence {
+    Sentence::default().list(sides, 3, |all, (name, count)| {
+        let count =
+            if all.is_empty() { words::count(*count, one, many) } else { count.to_string() };
+        all.text(&format!("{count} {preposition} ")).name(name)
+    })
 }
 
 /// Name of a server that answers, or its id.

@@ -61,7 +61,7 @@ fn the_demo_shows_its_findings_and_cleans_up() {
         " UTC, 5 epochs.",
         "Service billing is down",
         " C  billing is down",
-        " W  orders runs 1.3.0 beside 1.2.0",
+        " W  orders has mixed versions",
         " W  cluster A runs 2.12.8 beside 2.15.1",
         "== Done: the servers and services have ended",
     ] {

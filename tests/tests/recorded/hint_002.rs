@@ -47,7 +47,11 @@ fn the_last_of_three_instances_is_a_finding() {
     let went: Vec<&str> = before.iter().map(String::as_str).filter(|id| *id != left[0]).collect();
     assert_eq!(gone(finding), went);
     assert_eq!(finding.details["gone"][0]["reason"], "Client Closed");
-    assert!(finding.summary.starts_with("1 instance is left of 3, on a"), "{}", finding.summary);
+    assert!(
+        finding.summary.starts_with("only 1 of 3 instances is left, on a"),
+        "{}",
+        finding.summary
+    );
 }
 
 #[test]
@@ -58,7 +62,7 @@ fn a_service_that_always_had_one_instance_is_a_finding() {
     assert_eq!(finding.details["kind"], "alone");
     assert_eq!((gone(finding).len(), &finding.details["instances_before"]), (0, &Value::Null));
     assert_eq!(finding.details["instances"][0]["server"], "a2");
-    assert_eq!(finding.summary, "1 instance, on a2");
+    assert_eq!(finding.summary, "the only instance runs on a2");
 }
 
 #[test]
@@ -129,7 +133,7 @@ fn one_instance_behind_a_leaf_node_is_a_finding() {
     let judged = judge(&behind, &[]);
     assert_eq!(judged.verdicts(CODE, BILLING), ["finding"]);
     let summary = &judged.finding(CODE, BILLING).summary;
-    assert_eq!(summary, "1 instance, behind leaf node leaf-west");
+    assert_eq!(summary, "the only instance runs behind leaf node leaf-west");
 }
 
 #[test]
@@ -147,7 +151,7 @@ fn one_listed_instance_in_an_archive_is_a_finding() {
     assert_eq!(judged.verdicts(CODE, BILLING), ["finding"]);
     let finding = judged.finding(CODE, BILLING);
     assert_eq!(finding.details["known_by"], "connection");
-    assert_eq!(finding.summary, "1 instance, on a1, known only by its connection");
+    assert_eq!(finding.summary, "the only instance runs on a1, known only by its connection");
     let three = Recording::epoch("service-down", 0).each(Epoch::without_verbs);
     assert_eq!(verdicts_on_billing(&three), ["ok"]);
 }

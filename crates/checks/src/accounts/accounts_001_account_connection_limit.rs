@@ -1,6 +1,4 @@
-//! `ACCOUNTS_001`: an account has nearly as many connections as it may have.
-
-use std::cmp::Ordering;
+//! `ACCOUNTS_001`: an account is at or near its connection limit.
 
 use nats_hindsight_model::rows::tables::account::detail;
 use nats_hindsight_model::rows::tables::connection::closed;
@@ -11,12 +9,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_ACCOUNTS, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Fact, Judging, Phrase, Verb, millis_between};
+use crate::verdict::{Claim, Command, Fact, Judging, Phrase, Reading, Verb, millis_between};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "ACCOUNTS_001",
     slug: "account-connection-limit",
-    title: "an account has nearly as many connections as it may have",
+    title: "an account is at or near its connection limit",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE, &RECENT],
@@ -26,10 +25,10 @@ pub(super) static CHECK: Check = Check {
 };
 
 static SHARE: Threshold =
-    Threshold::percent("share", 90, "used share of the limit from which on it is a finding");
+    Threshold::percent("share", 90, "share of the connection limit at which it is reported");
 
 static RECENT: Threshold =
-    Threshold::seconds("recent", 600, "a refused connection counts for this long");
+    Threshold::seconds("recent", 600, "how long a rejected connection is reported");
 
 /// The reason that servers give for a connection beyond the limit of its account.
 const REFUSED: &str = "Maximum Account Connections Exceeded";
@@ -39,10 +38,10 @@ struct AccountConnectionLimit;
 type Counted = Column<AccountDetail, u64>;
 type Limit = Column<AccountDetail, i64>;
 
-/// What is counted, its limit, and its name.
-const LIMITS: [(Counted, Limit, &str); 2] = [
-    (detail::CLIENTS, detail::MAX_CLIENTS, "connections"),
-    (detail::LEAFS, detail::MAX_LEAFS, "leaf connections"),
+/// What is counted, its limit, its name and the name of the setting.
+const LIMITS: [(Counted, Limit, &str, &str); 2] = [
+    (detail::CLIENTS, detail::MAX_CLIENTS, "connections", "max_connections"),
+    (detail::LEAFS, detail::MAX_LEAFS, "leafnode connections", "max_leafnodes"),
 ];
 
 impl RowCheck for AccountConnectionLimit {
@@ -67,25 +66,36 @@ impl RowCheck for AccountConnectionLimit {
             let is_refused = !refused.is_empty();
             return if is_refused { beyond(refused).into() } else { account.if_ends_are_told() };
         }
-        let mut has_limit = false;
-        for ((counted, limit, what), open) in LIMITS.into_iter().zip(past) {
+        let (mut has_limit, mut fullest) = (false, None);
+        for ((counted, limit, what, setting), open) in LIMITS.into_iter().zip(past) {
             let most = row.get(limit)?;
             // A limit of 0 allows nothing, so there is nothing that could be used up.
             has_limit |= most >= 0;
             let used = account.sum(counted)?;
             let level = Level::of(used, most);
+            let reading = Reading::count(what, used).limit(setting, most.max(0).unsigned_abs());
             if level.is_reached(at.settings.count(&SHARE), open) != Some(true) {
+                if most > 0 && fullest.is_none_or(|(percent, _)| percent < level.percent()) {
+                    fullest = Some((level.percent(), reading));
+                }
                 continue;
             }
+            at.measure(account.subject(), reading);
             let facts = account.facts_of_all(&[counted.declared()]);
             let bad = if refused.is_empty() {
-                near(level, (used, most), what).columns(vec![limit.declared()])
+                near(level, what, setting).columns(vec![limit.declared()])
             } else {
                 beyond(refused)
             };
             return bad.facts(facts).into();
         }
-        if has_limit { account.if_all_tell(Outcome::Ok) } else { Ok(Outcome::NotApplicable) }
+        if !has_limit {
+            return Ok(Outcome::NotApplicable);
+        }
+        if let Some((_, reading)) = account.if_all_tell(fullest)? {
+            at.measure(account.subject(), reading);
+        }
+        Ok(Outcome::Ok)
     }
 }
 
@@ -108,22 +118,36 @@ fn refused(account: &Seen<'_, AccountDetail>, at: &Judging<'_>) -> Vec<Fact> {
 }
 
 fn beyond(refused: Vec<Fact>) -> Bad {
-    let number = refused.len();
-    let step = Phrase::from("raise the limit of ").subject().text(", or end connections");
-    let claim = Claim::new(Verb::HAVE, "reached its limit of connections", step)
-        .detail(format!("{number} refused"));
-    let summary = format!("servers refused so many connections a short time ago: {number}");
+    let rejected = words::count(refused.len(), "connection", "connections");
+    let claim = claim("at its connection limit", "max_connections")
+        .detail(format!("{rejected} rejected ({REFUSED})"));
+    let summary = format!("servers recently rejected {rejected} with {REFUSED}");
     Bad::new(Severity::Critical, claim, summary).kind("refused").columns(Vec::new()).facts(refused)
 }
 
-fn near(level: Level, (used, most): (u64, i64), what: &str) -> Bad {
-    let step =
-        Phrase::from("raise the limit of ").subject().text(", or find out who needs so many");
-    let what_is = match i64::try_from(used).unwrap_or(i64::MAX).cmp(&most) {
-        Ordering::Less => format!("nearly as many {what} as allowed"),
-        Ordering::Equal => format!("as many {what} as allowed"),
-        Ordering::Greater => format!("more {what} than allowed"),
+fn near(level: Level, what: &str, setting: &str) -> Bad {
+    let place = match level.percent() {
+        _ if level.is_exceeded() => "over",
+        100.. => "at",
+        _ => "near",
     };
-    let claim = Claim::new(Verb::HAVE, what_is, step).detail(level.in_words(what));
-    Bad::new(Severity::Warning, claim, level.in_words(what)).kind("near")
+    let limit = format!("{place} its {} limit", what.trim_end_matches('s'));
+    let used = format!("{} % of {setting} ({})", level.percent(), level.of_limit(what));
+    let claim = claim(&limit, setting).detail(used.as_str());
+    Bad::new(Severity::Warning, claim, format!("the account uses {used}")).kind("near")
+}
+
+fn claim(what: &str, setting: &str) -> Claim {
+    let step = Phrase::from("check who holds the connections of ")
+        .subject()
+        .text(", and close those that are not needed");
+    let cause = Phrase::from("to find the cause, check which clients connected to ")
+        .subject()
+        .text(", and search the server logs for \"maximum account active connections exceeded\"");
+    Claim::new(Verb::BE, what, step)
+        .run(Command::new("nats server report connections --account={account_id}"))
+        .then(format!(
+            "if all of them are needed, raise {setting} in the account JWT or in the server configuration"
+        ))
+        .afterwards(cause)
 }

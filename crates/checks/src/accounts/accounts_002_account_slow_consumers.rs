@@ -1,4 +1,4 @@
-//! `ACCOUNTS_002`: clients of an account read too slowly and were cut off.
+//! `ACCOUNTS_002`: servers disconnected slow consumers of an account.
 
 use std::collections::BTreeMap;
 
@@ -12,14 +12,15 @@ use crate::check::Check;
 use crate::kit::{
     Bad, Counter, Judged, ON_ACCOUNTS, Outcome, PER_HOUR, RowCheck, Seen, Trouble, scan,
 };
-use crate::report::Severity;
+use crate::report::{Sentence, Severity, Subject};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "ACCOUNTS_002",
     slug: "account-slow-consumers",
-    title: "clients of an account read too slowly and were cut off",
+    title: "servers disconnected slow consumers of an account",
     severity: Severity::Warning,
     category: "Performance",
     required: &[&[Endpoint::ACCOUNT_STATZ]],
@@ -29,7 +30,7 @@ pub(super) static CHECK: Check = Check {
     ..ON_ACCOUNTS
 };
 
-static NEW: Threshold = Threshold::count("new", 1, "new events that make a finding");
+static NEW: Threshold = Threshold::count("new", 1, "new slow consumers at which it is reported");
 
 struct AccountSlowConsumers;
 
@@ -46,32 +47,60 @@ impl RowCheck for AccountSlowConsumers {
         at: &Judging<'_>,
     ) -> Judged {
         let (mut all, mut hidden, mut facts): (Option<Trouble>, _, _) = (None, None, Vec::new());
-        for (told, start) in &account.context().servers {
+        let mut servers = Vec::new();
+        for server in &account.context().servers {
+            let told = &server.told;
             let row = told.read::<AccountCounters>()?;
             let count = row.get(counters::SLOW_CONSUMERS)?;
-            let start = start.ok_or(Reason::FieldUnseen)?;
+            let start = server.start.ok_or(Reason::FieldUnseen)?;
             match past.entry(told.server().clone()).or_default().trouble(count, start, 1, at) {
                 Ok(Some(trouble)) => {
                     facts.extend(told.facts(&row, &[counters::SLOW_CONSUMERS.declared()]));
                     all = Some(all.map_or(trouble, |known| known.and(trouble)));
+                    servers.push((told.server(), server.seat.as_deref(), trouble));
                 }
                 Ok(None) => {}
                 Err(why) => hidden = Some(why),
             }
         }
+        if hidden.is_none()
+            && !all.is_some_and(|all| all.since_start)
+            && at.context.previous.is_some()
+        {
+            let new = all.map_or(0, |all| all.count);
+            at.measure(account.subject(), Reading::count("new slow consumers", new));
+        }
         let least = at.settings.count(&NEW);
         match (all.filter(|trouble| trouble.count >= least), hidden) {
-            (Some(trouble), _) => trouble.count_in(bad(trouble).facts(facts)).into(),
+            (Some(trouble), _) => trouble.count_in(bad(trouble, &servers).facts(facts)).into(),
             (None, Some(hidden)) => Err(hidden),
             (None, None) => account.if_all_tell(Outcome::Ok),
         }
     }
 }
 
-fn bad(trouble: Trouble) -> Bad {
-    let step = Phrase::from("find the clients of ").subject().text(" that read too slowly");
-    let claim = Claim::new(Verb::HAVE, "slow clients", step).detail(trouble.in_words());
-    let summary =
-        "clients of the account read too slowly, were cut off, and lost what they had not read";
+/// `servers` are those that counted them, each with its name, its seat and its part.
+fn bad(trouble: Trouble, servers: &[(&SmolStr, Option<&Subject>, Trouble)]) -> Bad {
+    let counted = words::quantity(trouble.total, "slow consumer", "slow consumers");
+    let since = if trouble.since_start { " since the servers started" } else { "" };
+    let mut names: Vec<&SmolStr> = servers.iter().map(|(name, ..)| *name).collect();
+    names.sort();
+    let step = Phrase::from("find the clients of ")
+        .subject()
+        .text(" that were closed as Slow Consumer, and check why they cannot keep up");
+    let log = Phrase::from("search the log of ").names(&names).text(" for \"Slow Consumer\"");
+    let parts = servers.iter().map(|(name, _, part)| (Sentence::default().name(name), part.count));
+    let claim = Claim::new(Verb::event("had"), format!("{counted}{since}"), step)
+        .run(Command::new("nats server report connections --account={account_id} --state=closed"))
+        .then(log)
+        .at_that_time()
+        .together("slow consumers")
+        .detail(Phrase::from("on ").names(&names))
+        .contributors("Servers with the most slow consumers", parts)
+        .explained_by_any("SERVER_004", servers.iter().filter_map(|(_, seat, _)| seat.cloned()));
+    let summary = format!(
+        "servers counted {counted} in the account{since}; a slow consumer is disconnected and loses \
+         its pending messages"
+    );
     Bad::new(Severity::Warning, claim, summary).columns(Vec::new())
 }

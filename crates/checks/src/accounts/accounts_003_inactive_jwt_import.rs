@@ -1,4 +1,4 @@
-//! `ACCOUNTS_003`: an import that an account declares does not work.
+//! `ACCOUNTS_003`: an import in an account JWT is not active.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,12 +14,12 @@ use super::sharing::Shared;
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_ACCOUNTS, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "ACCOUNTS_003",
     slug: "inactive-jwt-import",
-    title: "an import that an account declares does not work",
+    title: "an import in an account JWT is not active",
     severity: Severity::Critical,
     category: "Consistency",
     scan: scan::<InactiveJwtImport>(),
@@ -79,11 +79,19 @@ fn bad(account: &Seen<'_, AccountDetail>, inactive: &Inactive) -> Option<Bad> {
     let (first, (cause, _)) = inactive.first_key_value()?;
     let exporter = account.name_of_account(&first.account);
     let what = match inactive.len() {
-        1 => "an import that does not work".to_owned(),
-        many => format!("{many} imports that do not work"),
+        1 => "an inactive import".to_owned(),
+        many => format!("{many} inactive imports"),
     };
+    let import = Phrase::default().name(&first.subject).text(" from account ").name(&exporter);
+    let history = Phrase::from("to find the cause, check what changed in the JWTs of ")
+        .subject()
+        .text(" and account ")
+        .name(&exporter);
     let claim = Claim::new(Verb::HAVE, what, cause.step(&exporter))
-        .detail(Phrase::default().name(&first.subject).text(" of ").name(&exporter));
+        .run(cause.command(&first.account))
+        .together("inactive imports")
+        .detail(import.text(cause.in_short()))
+        .afterwards(history);
     let row = |(shared, (cause, servers)): (&Shared, &(Cause, BTreeSet<SmolStr>))| {
         json!({
             "type": shared.kind, "subject": shared.subject, "account": shared.account,
@@ -94,7 +102,11 @@ fn bad(account: &Seen<'_, AccountDetail>, inactive: &Inactive) -> Option<Bad> {
     // `HINT_014` tells that tokens have expired.
     let expired = inactive.values().all(|(cause, _)| *cause == Cause::TokenExpired);
     let explained = expired.then(|| ("HINT_014", Subject::clone(account.subject())));
-    let summary = format!("{}: {}", first.subject, cause.in_words());
+    let summary = format!(
+        "the import of {} from account {exporter} is not active: {}",
+        first.subject,
+        cause.in_words()
+    );
     let bad = Bad::new(Severity::Critical, claim, summary)
         .kind(cause.word())
         .columns(Vec::new())
@@ -182,27 +194,55 @@ impl Cause {
         }
     }
 
+    const fn in_short(self) -> &'static str {
+        match self {
+            Self::NoAccount => " (account not found)",
+            Self::NoExport => " (no matching export)",
+            Self::NoToken => " (activation token missing)",
+            Self::TokenExpired => " (activation token expired)",
+            Self::TokenOfOtherKey => " (activation token signed by an unknown key)",
+            Self::NotApproved => " (not authorized)",
+            Self::NotKnown => "",
+        }
+    }
+
     const fn in_words(self) -> &'static str {
         match self {
-            Self::NoAccount => "no server knows the account that should offer it",
-            Self::NoExport => "the other account does not offer it",
-            Self::NoToken => "the export needs a token, and the import has none",
-            Self::TokenExpired => "the token of the import has expired",
-            Self::TokenOfOtherKey => "a key that the other account does not have signed the token",
-            Self::NotApproved => "the other account does not offer it to this one",
-            Self::NotKnown => "no reply says why",
+            Self::NoAccount => "no server has loaded the exporting account",
+            Self::NoExport => "that account has no matching export",
+            Self::NoToken => "the export is private, and the import has no activation token",
+            Self::TokenExpired => "the activation token has expired",
+            Self::TokenOfOtherKey => {
+                "the activation token was not signed by a current key of that account"
+            }
+            Self::NotApproved => "the export is restricted to other accounts",
+            Self::NotKnown => "the servers do not report why",
         }
     }
 
     fn step(self, exporter: &str) -> Phrase {
         let of_exporter = |words: &str| Phrase::from(words).name(exporter);
         match self {
-            Self::NoAccount => of_exporter("push the account ").text(" to the servers"),
-            Self::NoExport => of_exporter("ask the owner of ").text(" whether the export moved"),
-            Self::NotKnown => Phrase::from("look for the import in the logs of the servers"),
-            Self::NoToken | Self::TokenExpired | Self::TokenOfOtherKey | Self::NotApproved => {
-                of_exporter("get a new token from ").text(" and import with it")
+            Self::NoAccount => {
+                of_exporter("push the JWT of account ").text(" to the account resolver")
             }
+            Self::NoExport => of_exporter("compare the exports of account ")
+                .text(" with the import, and correct the subject or restore the export"),
+            Self::NotKnown => of_exporter("compare the import with the exports of account ")
+                .text("; with debug logging, servers log \"Error adding\" and the reason"),
+            Self::NoToken | Self::TokenExpired | Self::TokenOfOtherKey | Self::NotApproved => {
+                of_exporter("get a new activation token from account ")
+                    .text(", add it to the import, and push the JWT of ")
+                    .subject()
+            }
+        }
+    }
+
+    /// Shows the exporting account, or which accounts there are.
+    fn command(self, exporter_id: &str) -> Command {
+        match self {
+            Self::NoAccount => Command::new("nats server request accounts"),
+            _ => Command::new("nats server account info").arg(exporter_id),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! `ACCOUNTS_004`: no account imports what an account exports.
+//! `ACCOUNTS_004`: an export is not imported by any account.
 
 use std::collections::BTreeSet;
 
@@ -12,12 +12,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Hidden, Judged, ON_ACCOUNTS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb, millis_between};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "ACCOUNTS_004",
     slug: "orphaned-export",
-    title: "no account imports what an account exports",
+    title: "an export is not imported by any account",
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&LOADED_FOR],
@@ -29,7 +30,7 @@ pub(super) static CHECK: Check = Check {
 static LOADED_FOR: Threshold = Threshold::seconds(
     "loaded_for",
     86_400,
-    "in operator mode, an account is judged after it was loaded for this long",
+    "in operator mode, how long an account must have been loaded before it is checked",
 );
 
 struct OrphanedExport;
@@ -111,8 +112,13 @@ fn bad(
             !export.get(export::TOKEN_REQUIRED)? && export.get(export::APPROVED)?.is_empty();
         rows.push(json!({ "type": offer.kind, "subject": offer.subject, "public": is_public }));
     }
-    let step = Phrase::from("remove the export from ").subject().text(", or ask who should use it");
-    let claim = Claim::new(Verb::HAVE, "exports that nobody imports", step)
+    let step = Phrase::from("review the exports of ")
+        .subject()
+        .text(", and remove those that are not needed");
+    let what = words::count(subjects.len(), "unused export", "unused exports");
+    let claim = Claim::new(Verb::HAVE, what, step)
+        .run(Command::new("nats server account info {account_id}"))
+        .together("unused exports")
         .detail(Phrase::default().names(&subjects));
     let summary = format!("no other account imports {}", subjects.join(", "));
     let facts =

@@ -1,4 +1,4 @@
-//! `ACCOUNTS_005`: nobody uses what an account imports.
+//! `ACCOUNTS_005`: an import has no subscription interest.
 //!
 //! No table fits, because the verdict on one account joins its imports with the connections and streams of others.
 
@@ -22,12 +22,13 @@ use crate::check::{Check, Follow, Scan};
 use crate::kit::{Bad, ClientLists, Hidden, Outcome, account_details, account_names, report};
 use crate::report::Severity;
 use crate::subjects;
-use crate::verdict::{Citation, Claim, Fact, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Citation, Claim, Command, Fact, Judging, Phrase, Reason, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "ACCOUNTS_005",
     slug: "no-subscription-interest",
-    title: "nobody uses what an account imports",
+    title: "an import has no subscription interest",
     severity: Severity::Info,
     category: "Consistency",
     subject: "account",
@@ -226,11 +227,19 @@ fn idle(
 
 fn bad(idle: &[(Shared, Fact)]) -> Bad {
     let subjects: Vec<&str> = idle.iter().map(|(shared, _)| &*shared.subject).collect();
-    let step = Phrase::from("ask the owner of ").subject().text(" whether they are still needed");
+    let step = Phrase::from("review the imports of ")
+        .subject()
+        .text(", and start the missing subscribers or remove the imports");
     let row = |(shared, _): &(Shared, Fact)| json!({ "type": shared.kind, "subject": shared.subject, "account": shared.account });
-    let claim = Claim::new(Verb::HAVE, "imports that nobody uses", step)
+    let imports = words::count(idle.len(), "import", "imports");
+    let claim = Claim::new(Verb::HAVE, format!("{imports} without subscription interest"), step)
+        .run(Command::new("nats server account info {account_id}"))
+        .together("imports without subscription interest")
         .detail(Phrase::default().names(&subjects));
-    let summary = "nobody listens to an imported stream, or nobody answers an imported service";
+    let summary = format!(
+        "no subscription or stream matches {imports}: imported messages are dropped, and requests to \
+         an imported service get no responders"
+    );
     Bad::new(Severity::Info, claim, summary)
         .detail("imports", idle.iter().map(row).collect::<Value>())
         .facts(idle.iter().map(|(_, fact)| fact.clone()))

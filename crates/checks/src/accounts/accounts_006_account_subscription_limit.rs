@@ -1,10 +1,11 @@
-//! `ACCOUNTS_006`: a connection has nearly as many subscriptions as its account allows.
+//! `ACCOUNTS_006`: a connection is at or near the subscription limit of its account or user.
 //!
 //! No table fits, because that of accounts also gives verdicts on the system account and on silent servers, which are
 //! no subjects of this check.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
@@ -22,15 +23,16 @@ use crate::kit::{
     AccountClients, Bad, Client, ClientLists, Hidden, Judged, Level, Open, Outcome,
     account_details, account_names, report,
 };
-use crate::report::Severity;
+use crate::report::{Sentence, Severity};
 use crate::settings::Threshold;
 use crate::subjects;
-use crate::verdict::{Claim, Fact, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Fact, Judging, Phrase, Reading, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "ACCOUNTS_006",
     slug: "account-subscription-limit",
-    title: "a connection has nearly as many subscriptions as its account allows",
+    title: "a connection is at or near the subscription limit of its account or user",
     severity: Severity::Warning,
     category: "Saturation",
     subject: "account",
@@ -42,7 +44,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static SHARE: Threshold =
-    Threshold::percent("share", 90, "used share of the limit from which on it is a finding");
+    Threshold::percent("share", 90, "share of the subscription limit at which it is reported");
 
 /// Most connections in the details.
 const SHOWN: usize = 50;
@@ -60,6 +62,7 @@ struct Facts {
 /// A connection with a limit.
 struct Busy {
     level: Level,
+    subscriptions: u64,
     name: SmolStr,
     server: SmolStr,
     fact: Fact,
@@ -96,8 +99,13 @@ impl Follow for AccountSubscriptionLimit {
         facts.names.iter().for_each(|(id, name)| out.name_account(id, name));
         let share = out.settings.count(&SHARE);
         for (id, busy) in &facts.accounts {
+            let subject = Arc::new(subjects::account(id));
             let judged = busy.as_ref().map_err(Hidden::clone).and_then(|busy| {
                 let Some(busy) = busy else { return Ok(Outcome::NotApplicable) };
+                if let Some(first) = busy.first() {
+                    let reading = |used| Reading::count("subscriptions of one connection", used);
+                    first.level.measured(&subject, (reading, "max_subscriptions"), out);
+                }
                 let open = before.entry(id.clone()).or_default();
                 let is_near =
                     |one: &&Busy| one.level.is_reached(share, &mut Open(open.0)) == Some(true);
@@ -106,7 +114,7 @@ impl Follow for AccountSubscriptionLimit {
                 bad(&near)
                     .map_or_else(|| facts.all_listed.clone().map(|()| Outcome::Ok), Judged::from)
             });
-            report(subjects::account(id), judged, out);
+            report(subject, judged, out);
         }
     }
 }
@@ -129,7 +137,8 @@ fn busiest<'a>(
         for (level, client) in of_server.iter().take(SHOWN) {
             let (name, server) = (client.get(open::NAME)?, client.server.clone());
             let fact = client.fact("subscriptions", open::SUBSCRIPTIONS.declared());
-            all.push(Busy { level: *level, name, server, fact });
+            let subscriptions = client.get(open::SUBSCRIPTIONS)?;
+            all.push(Busy { level: *level, subscriptions, name, server, fact });
         }
     }
     all.sort_by_key(|one| Reverse(one.level.percent()));
@@ -146,16 +155,33 @@ fn level(client: &Client<'_>, of_account: i64) -> Result<Option<Level>, Hidden> 
 
 fn bad(busy: &[&Busy]) -> Option<Bad> {
     let first = busy.first()?;
-    let names: BTreeSet<&str> = busy.iter().map(|one| &*one.name).collect();
-    let names: Vec<&str> = names.into_iter().filter(|name| !name.is_empty()).collect();
-    let step = Phrase::from("let ").names(&names).text(" subscribe to fewer, wider subjects");
+    let client = |one: &Busy| {
+        let named = match &*one.name {
+            "" => Sentence::from("an unnamed client"),
+            name => Sentence::from("client ").name(name),
+        };
+        named.text(" on ").name(&one.server)
+    };
+    let step = Phrase::from("check ")
+        .sentence(&client(first))
+        .text(" for leaked subscriptions, or use wildcards to subscribe to fewer subjects");
     let rows = busy.iter().take(SHOWN).map(|one| {
         json!({ "server": one.server, "name": one.name, "used": one.level.in_words("subscriptions") })
     });
-    let claim = Claim::new(Verb::HAVE, "a connection near its limit", step)
-        .detail(first.level.in_words("subscriptions"));
-    let summary =
-        "beyond the limit a subscription is refused, and the connection lives on without it";
+    let place = if first.level.percent() < 100 { "near" } else { "at" };
+    let used = first.level.of_limit("subscriptions");
+    let parts = busy.iter().map(|one| (client(one), one.subscriptions));
+    let claim = Claim::new(Verb::HAVE, format!("a connection {place} max_subscriptions"), step)
+        .run(Command::new("nats server report connections --account={account_id} --sort=subs --top=10"))
+        .then("if all of them are needed, raise the subscription limit in the account JWT or the user JWT")
+        .detail(Phrase::from(format!("{used} for ")).sentence(&client(first)))
+        .contributors("Clients with the most subscriptions", parts)
+        .afterwards("to find the cause, search the server logs for \"maximum subscriptions exceeded\"");
+    let summary = format!(
+        "{} at or near the subscription limit, with up to {used}; the server rejects further \
+         subscriptions and keeps the connection open",
+        words::count(busy.len(), "connection is", "connections are"),
+    );
     let bad =
         Bad::new(Severity::Warning, claim, summary).detail("connections", rows.collect::<Value>());
     Some(bad.facts(busy.iter().take(SHOWN).map(|one| one.fact.clone())))

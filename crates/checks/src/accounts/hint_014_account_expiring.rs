@@ -1,4 +1,4 @@
-//! `HINT_014`: an account, or something that it depends on, expires soon.
+//! `HINT_014`: an account JWT, activation token or operator JWT expires soon.
 
 use std::collections::BTreeMap;
 
@@ -15,15 +15,15 @@ use smol_str::SmolStr;
 use crate::check::Check;
 use crate::kit::{
     Bad, CRITICAL_WITHIN, EXPIRING_WITHIN, Hidden, Judged, ON_ACCOUNTS, Outcome, RowCheck, Seen,
-    ToldRow, URGENT_WITHIN, scan, urgency,
+    ToldRow, URGENT_WITHIN, scan, urgency, valid_until,
 };
 use crate::report::{Severity, rfc3339};
-use crate::verdict::{Claim, Fact, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Fact, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_014",
     slug: "account-expiring",
-    title: "an account, or something that it depends on, expires soon",
+    title: "an account JWT, activation token or operator JWT expires soon",
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&EXPIRING_WITHIN, &URGENT_WITHIN, &CRITICAL_WITHIN],
@@ -119,24 +119,45 @@ fn fact<T: Table>(told: &ToldRow, row: &Row<'_, T>, column: Column<T, i64>) -> O
 }
 
 fn bad(end: &End, left_ms: i64, severity: Severity) -> Bad {
-    let date = end.at.strftime("%Y-%m-%d").to_string();
     let is_over = left_ms <= 0;
-    let (what, step) = match end.what {
+    let (state, when) = if is_over { ("expired", "expired") } else { ("expiring", "expires") };
+    let account = Command::new("nats server request accounts --account={account_id}");
+    let (token, of, step, command) = match end.what {
         "import" => (
-            ["an import whose token expires soon", "an import whose token has expired"],
-            Phrase::from("get a new token for ").name(&end.name),
+            "activation token",
+            Phrase::from("import ").name(&end.name).text(", "),
+            Phrase::from("get a new activation token for ")
+                .name(&end.name)
+                .text(" from the exporting account, and push the updated JWT of ")
+                .subject(),
+            account,
         ),
         "operator" => (
-            ["an operator that expires soon", "an operator that has expired"],
-            Phrase::from("renew the operator ").name(&end.name).text(" on all servers"),
+            "operator JWT",
+            Phrase::from("operator ").name(&end.name).text(", "),
+            Phrase::from("renew the JWT of operator ")
+                .name(&end.name)
+                .text(", and put it into the configuration of every server"),
+            Command::new("nats server request variables"),
         ),
         _ => (
-            ["a JWT that expires soon", "a JWT that has expired"],
-            Phrase::from("renew ").subject().text(" and push it to the servers"),
+            "JWT",
+            Phrase::default(),
+            Phrase::from("renew the JWT of ")
+                .subject()
+                .text(", and push it to the account resolver"),
+            account,
         ),
     };
-    let claim = Claim::new(Verb::HAVE, what[usize::from(is_over)], step).detail(date);
-    let when = if is_over { "expired" } else { "expires" };
-    let summary = format!("the {} {} {when} at {}", end.what, end.name, rfc3339(end.at));
-    Bad::new(severity, claim, summary).kind(if is_over { "expired" } else { "expiring" })
+    let mut claim = Claim::new(Verb::HAVE, format!("an {state} {token}"), step)
+        .run(command)
+        .detail(of.text(&valid_until(end.at)))
+        .afterwards(format!("to find the cause, check why the {token} was not renewed"));
+    if end.what == "account" {
+        claim = claim
+            .then("to extend it by a year, edit the account and run nsc push; this needs a signing key of the operator")
+            .run(Command::new("nsc edit account --name={account} --expiry=1y").changing());
+    }
+    let summary = format!("the {token} of {} {} {when} at {}", end.what, end.name, rfc3339(end.at));
+    Bad::new(severity, claim, summary).kind(state)
 }

@@ -1,4 +1,4 @@
-//! `CONN_001`: many clients of a server have long round trips.
+//! `CONN_001`: many clients of a server have a high RTT.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::connection::{open, page};
@@ -8,14 +8,14 @@ use crate::check::Check;
 use crate::kit::{
     Bad, Client, Hidden, Judged, Measured, ON_CLIENTS, Outcome, RowCheck, Seen, scan,
 };
-use crate::report::{Severity, Subject};
+use crate::report::{Severity, Subject, Unit};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Suspicion, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Suspicion, Verb, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "CONN_001",
     slug: "high-client-rtt",
-    title: "many clients of a server have long round trips",
+    title: "many clients of a server have a high RTT",
     severity: Severity::Info,
     category: "Performance",
     thresholds: &[&RTT, &SHARE, &LEAST, &YOUNG],
@@ -24,17 +24,17 @@ pub(super) static CHECK: Check = Check {
     ..ON_CLIENTS
 };
 
-static RTT: Threshold = Threshold::millis("rtt", 100, "a round trip is long from here on");
+static RTT: Threshold = Threshold::millis("rtt", 100, "RTT at which a client counts as slow");
 
 static SHARE: Threshold =
-    Threshold::percent("share", 20, "share of the clients that have long round trips");
+    Threshold::percent("share", 20, "share of the clients with a high RTT at which it is reported");
 
-static LEAST: Threshold = Threshold::count("least", 5, "fewer clients are no finding");
+static LEAST: Threshold = Threshold::count("least", 5, "minimum number of clients with a high RTT");
 
 static YOUNG: Threshold = Threshold::seconds(
     "young",
     10,
-    "younger connections are left out, because their first value includes the login",
+    "younger connections are ignored, because their first RTT includes authentication",
 );
 
 struct HighClientRtt;
@@ -72,16 +72,26 @@ impl RowCheck for HighClientRtt {
         let trips =
             Measured::of(server.clients().map_err(|hidden| hidden.suspecting(suspect()))?, trip)?;
         let slow = trips.share(is_settled, is_slow);
+        let percent = at.settings.count(&SHARE);
+        let share = slow.part as f64 * 100.0 / slow.whole.max(1) as f64;
+        let reading = Reading::new("clients with a high RTT", Unit::Percent, share);
+        at.measure(server.subject(), reading.limit("threshold", percent));
         if !slow.reaches(&LEAST, &SHARE, at) {
             return Ok(Outcome::Ok);
         }
         let programs = trips.programs(is_slow, ("round trip", open::RTT.declared()));
-        let step =
-            Phrase::from("connect ").names(&programs.distinct_names()).text(" to a server nearby");
-        let claim = Claim::new(Verb::HAVE, "many clients with long round trips", step)
-            .detail(slow.to_string())
+        let step = Phrase::from("check the network path of ")
+            .names(&programs.distinct_names())
+            .text(", and connect to a closer server if there is one");
+        let claim = Claim::new(Verb::HAVE, "many clients with a high RTT", step)
+            .run(Command::new(
+                "nats server request connections --name={server} --sort=rtt --limit=10",
+            ))
+            .detail(format!("{slow} at {rtt} ms or more (threshold {percent} %)"))
             .explained_by("SERVER_003", Subject::clone(server.subject()));
-        let summary = format!("{slow} clients have a round trip of {rtt} ms or more");
+        let summary = format!(
+            "{slow} clients have an RTT of {rtt} ms or more (threshold {percent} % of the clients)"
+        );
         Bad::new(Severity::Info, claim, summary)
             .detail("slow", slow.part)
             .detail("measured", slow.whole)

@@ -1,5 +1,6 @@
-//! `CONN_002`: much waits to be sent to a client.
+//! `CONN_002`: a client has a large amount of pending data.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 
 use nats_hindsight_model::rows::Declared;
@@ -8,17 +9,18 @@ use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, Entries, Judged, Measured, ON_CLIENTS, Outcome, RowCheck, Seen, scan_processes,
+    Bad, Entries, Judged, Level, Measured, ON_CLIENTS, Outcome, Programs, RowCheck, Seen,
+    scan_processes,
 };
-use crate::report::{Severity, Subject};
+use crate::report::{Sentence, Severity, Subject};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "CONN_002",
     slug: "client-pending-pressure",
-    title: "much waits to be sent to a client",
+    title: "a client has a large amount of pending data",
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&PENDING],
@@ -27,7 +29,8 @@ pub(super) static CHECK: Check = Check {
     ..ON_CLIENTS
 };
 
-static PENDING: Threshold = Threshold::bytes("pending", 1 << 20, "bytes that wait for one client");
+static PENDING: Threshold =
+    Threshold::bytes("pending", 1 << 20, "pending bytes of one client at which it is reported");
 
 struct ClientPendingPressure;
 
@@ -53,13 +56,20 @@ impl RowCheck for ClientPendingPressure {
             Ok(clients) => (clients, Ok(Outcome::Ok)),
             Err(hidden) => (server.some_clients(), Err(hidden)),
         };
+        let largest = Cell::new(0);
         let behind = Measured::of(clients, |client| {
             let (pending, id) = (client.get(open::PENDING)?, client.get(open::ID)?);
+            largest.set(largest.get().max(pending));
             Ok((pending >= least).then_some((pending, id)))
         })?;
-        let Some((most, _)) = behind.values().max() else { return otherwise };
+        let limit = server.get(server::MAX_PENDING).ok();
+        if otherwise.is_ok() || largest.get() >= least {
+            let reading = Reading::bytes("pending bytes of one client", largest.get());
+            at.measure(server.subject(), reading.limit("max_pending", limit.unwrap_or(0)));
+        }
+        let Some((most, cid)) = behind.values().max() else { return otherwise };
         *past = behind.values().map(|(_, id)| id).collect();
-        let (limit, stays) = (server.get(server::MAX_PENDING).ok(), !before.is_disjoint(past));
+        let stays = !before.is_disjoint(past);
         let (kind, severity) = match limit {
             Some(limit @ 1..) if most >= u64::div_ceil(limit, 2) => {
                 ("near_limit", Severity::Warning)
@@ -68,11 +78,9 @@ impl RowCheck for ClientPendingPressure {
             _ => ("passing", Severity::Info),
         };
         let programs = behind.programs(|_| true, ("bytes waiting", open::PENDING.declared()));
-        let step = Phrase::from("find out why ").names(&programs.names()).text(" cannot keep up");
-        let claim = Claim::new(Verb::HAVE, "clients that read too slowly", step)
-            .detail(format!("{} wait for one", words::bytes(most)))
-            .explained_by("SERVER_004", Subject::clone(server.subject()));
-        Bad::new(severity, claim, summary(past.len(), most, limit, stays))
+        let against = against(most, limit, least);
+        let claim = claim(&programs, (most, cid), &against, past.len() - 1);
+        Bad::new(severity, claim, summary(past.len(), most, &against, stays))
             .kind(kind)
             .columns(Vec::new())
             .detail("connections", past.len())
@@ -93,11 +101,62 @@ impl RowCheck for ClientPendingPressure {
     }
 }
 
-fn summary(number: usize, most: u64, limit: Option<u64>, stays: bool) -> String {
-    let clients = words::count(number, "client reads", "clients read");
-    let most = words::bytes(most);
-    let limit =
-        limit.map_or_else(String::new, |limit| format!(" of at most {}", words::bytes(limit)));
-    let since = if stays { ", as in the epoch before" } else { "" };
-    format!("{clients} too slowly: up to {most}{limit} wait{since}")
+/// What the pending bytes are measured against: `54 % of max_pending 64 MiB`.
+fn against(most: u64, limit: Option<u64>, threshold: u64) -> String {
+    match limit {
+        Some(limit @ 1..) => {
+            let percent = Level::of(most, i64::try_from(limit).unwrap_or(i64::MAX)).percent();
+            format!("{percent} % of max_pending {}", words::bytes(limit))
+        }
+        _ => format!("threshold {}", words::bytes(threshold)),
+    }
+}
+
+/// Names the client with the most pending bytes. `others` are behind as well.
+fn claim(
+    programs: &Programs<(u64, u64)>,
+    (most, cid): (u64, u64),
+    against: &str,
+    others: usize,
+) -> Claim {
+    let named = |name: &str| match name {
+        "" => Sentence::from("an unnamed client"),
+        name => Sentence::from("client ").name(name),
+    };
+    let client = named(programs.names().first().copied().unwrap_or_default());
+    let what = Phrase::from(format!("{} pending for ", words::bytes(most))).sentence(&client);
+    let others = match others {
+        0 => String::new(),
+        others => {
+            format!(", and {}", words::count(others, "more slow client", "more slow clients"))
+        }
+    };
+    let step = Phrase::from("check why ")
+        .sentence(&client)
+        .text(" cannot keep up: a blocked message handler, too little CPU or a slow network");
+    let inspect = Command::new("nats server request connections --name={server} --subscriptions");
+    let parts = programs
+        .worst()
+        .map(|(name, (pending, cid))| (named(name).text(&format!(" (cid {cid})")), pending));
+    let cause = Phrase::from("to find the cause, read the log of ")
+        .sentence(&client)
+        .text(", and search the log of ")
+        .subject()
+        .text(" for \"Slow Consumer\"");
+    Claim::new(Verb::HAVE, what, step)
+        .run(inspect.flag("--filter-cid", &cid.to_string()))
+        .then("if the message rate is too high for one subscriber, spread it over a queue group")
+        .together("slow clients with pending data")
+        .detail(format!("cid {cid}, {against}{others}"))
+        .contributors("Clients with the most pending bytes", parts)
+        .afterwards(cause)
+}
+
+fn summary(number: usize, most: u64, against: &str, stays: bool) -> String {
+    let clients = words::count(number, "client is", "clients are");
+    let still = if stays { "still " } else { "" };
+    format!(
+        "{clients} {still}falling behind, with up to {} pending ({against})",
+        words::bytes(most)
+    )
 }

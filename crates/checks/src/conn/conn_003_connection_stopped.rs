@@ -1,4 +1,4 @@
-//! `CONN_003`: a server refused clients, or lost them.
+//! `CONN_003`: a server rejected or lost client connections.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -20,13 +20,13 @@ use crate::kit::{
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::subjects;
-use crate::verdict::{Claim, Judging, Reason, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
 use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "CONN_003",
     slug: "connection-stopped",
-    title: "a server refused clients, or lost them",
+    title: "a server rejected or lost client connections",
     severity: Severity::Warning,
     category: "Errors",
     required: &[&[Endpoint::CONNZ_CLOSED]],
@@ -36,11 +36,17 @@ pub(super) static CHECK: Check = Check {
     ..ON_CLIENTS
 };
 
-static LEAST: Threshold =
-    Threshold::count("least", 10, "connections that ended for one reason, unless one is enough");
+static LEAST: Threshold = Threshold::count(
+    "least",
+    10,
+    "connections closed for one reason at which it is reported; for some reasons one is enough",
+);
 
-static RECENT: Threshold =
-    Threshold::seconds("recent", 600, "in the first epoch, what ended within this time counts");
+static RECENT: Threshold = Threshold::seconds(
+    "recent",
+    600,
+    "in the first snapshot, how far back closed connections are counted",
+);
 
 /// Most programs that are listed.
 const LISTED: usize = 50;
@@ -49,10 +55,18 @@ struct ConnectionStopped;
 
 type Closed<'a> = Client<'a, ClosedConnection>;
 
+/// What is remembered of the last epoch that had the list of a server.
+#[derive(Default, PartialEq)]
+struct Past {
+    /// The clock of the server.
+    now: Option<Timestamp>,
+    /// The reason of its finding, with the number of connections since that finding began.
+    total: Option<(SmolStr, usize)>,
+}
+
 impl RowCheck for ConnectionStopped {
     type Table = Server;
-    /// The clock of the server in the last epoch that had its list.
-    type Past = Option<Timestamp>;
+    type Past = Past;
     const COLUMNS: &'static [&'static Declared] = &[
         closed_page::NOW.declared(),
         closed_page::ROWS.declared(),
@@ -76,9 +90,20 @@ impl RowCheck for ConnectionStopped {
             return Err(Reason::ConnectionsIncomplete.into());
         }
         let now = page.get(closed_page::NOW)?;
-        let since = past.replace(now).unwrap_or_else(|| first_look(now, at));
+        let since = past.now.replace(now).unwrap_or_else(|| first_look(now, at));
         let is_cut = is_full && stops.iter().min().is_some_and(|oldest| *oldest > since);
-        match bad(&found(by_reason, since, at)?, is_cut, server.subject()) {
+        let (found, all) = found(by_reason, since, at)?;
+        at.measure(server.subject(), Reading::count("rejected or lost connections", all as u64));
+        let before = past.total.take();
+        past.total = found.first().map(|first| {
+            let before = before.filter(|(reason, _)| *reason == first.reason);
+            (
+                first.reason.clone(),
+                before.map_or(0, |(_, total)| total).saturating_add(first.number),
+            )
+        });
+        let total = past.total.as_ref().map_or(0, |(_, total)| *total);
+        match bad(&found, (total, is_cut), server.subject()) {
             Some(bad) => bad.into(),
             None if is_cut => Err(Reason::ConnectionsIncomplete.into()),
             None => Ok(Outcome::Ok),
@@ -86,16 +111,17 @@ impl RowCheck for ConnectionStopped {
     }
 }
 
-/// Names what explains that most connections ended: an account that expired, a server that is full, or one that
-/// hung or was lost.
+/// Names what explains that most connections ended: an account that expired or is full, a server that is full, or
+/// one that hung or was lost.
 fn explained(claim: Claim, server: &Subject, first: &Found) -> Claim {
+    let accounts = || first.programs.accounts().into_iter().map(subjects::account);
     match first.reason.as_str() {
         "Read Error" | "Write Error" => claim.explained_by("HINT_001", server.clone()),
         "Maximum Connections Exceeded" => claim.explained_by("SERVER_011", server.clone()),
-        "Authentication Expired" => {
-            let accounts = first.programs.accounts().into_iter().map(subjects::account);
-            claim.explained_by_any("HINT_014", accounts)
+        "Maximum Account Connections Exceeded" => {
+            claim.explained_by_any("ACCOUNTS_001", accounts())
         }
+        "Authentication Expired" => claim.explained_by_any("HINT_014", accounts()),
         _ => claim,
     }
 }
@@ -132,37 +158,55 @@ struct Found {
     programs: Programs<Timestamp>,
 }
 
-/// What is worth a finding, the worst first.
+/// What is worth a finding, the worst first, and how many connections ended badly, below the threshold too.
 fn found(
     by_reason: BTreeMap<SmolStr, Vec<Closed<'_>>>,
     since: Timestamp,
     at: &Judging<'_>,
-) -> Result<Vec<Found>, Hidden> {
+) -> Result<(Vec<Found>, usize), Hidden> {
     let least = usize::try_from(at.settings.count(&LEAST)).unwrap_or(usize::MAX);
-    let mut found = Vec::new();
+    let (mut found, mut in_all) = (Vec::new(), 0);
     for (reason, all) in by_reason {
         let Some(ending) = ending(&reason) else { continue };
         let new =
             Measured::of(all, |one| Ok(Some(one.get(closed::STOP)?).filter(|at| *at > since)))?;
         let number = new.values().count();
+        in_all += number;
         if number >= if ending.one_is_enough { 1 } else { least.max(1) } {
             let programs = new.programs(|_| true, ("reason", closed::REASON.declared()));
             found.push(Found { reason, ending, number, programs: programs.most_first() });
         }
     }
     found.sort_by_key(|found| Reverse((found.ending.severity, found.number)));
-    Ok(found)
+    Ok((found, in_all))
 }
 
-fn bad(found: &[Found], is_cut: bool, server: &Subject) -> Option<Bad> {
+/// `total` counts the connections since the finding began; there may be more if the list is cut.
+fn claim(first: &Found, (total, is_cut): (usize, bool)) -> Claim {
+    let ((did, one), ending) = (first.ending.did, first.ending);
+    let (many, at_least) = (format!("{one}s"), if is_cut { "at least " } else { "" });
+    let what = format!("{at_least}{}", words::quantity(total as u64, one, &many));
+    let claim = Claim::new(Verb::event(did), what, ending.step(&first.programs.distinct_names()))
+        .run(Command::new("nats server report connections --host={server} --state=closed"))
+        .together(many)
+        .detail(Phrase::default().name(&first.reason));
+    match ending.logged {
+        Some(text) => {
+            let log =
+                Phrase::from("search the log of ").subject().text(&format!(" for \"{text}\""));
+            claim.then(log).at_that_time()
+        }
+        None => claim,
+    }
+}
+
+fn bad(found: &[Found], (total, is_cut): (usize, bool), server: &Subject) -> Option<Bad> {
     let first = found.first()?;
-    let step = first.ending.step(&first.programs.distinct_names());
-    let number = format!("{}{}", if is_cut { "at least " } else { "" }, first.number);
-    let claim = Claim::new(Verb::HAVE, first.ending.what(), step)
-        .detail(format!("{number} times {}", first.reason));
-    let each = found.iter().map(|one| format!("{} times {}", one.number, one.reason));
-    let each = words::first_of(&each.collect::<Vec<_>>(), 4);
-    let summary = format!("connections ended since the epoch before: {each}");
+    let claim = claim(first, (total, is_cut));
+    let each = found.iter().map(|one| {
+        format!("{} with {}", words::count(one.number, "connection", "connections"), one.reason)
+    });
+    let summary = format!("the server closed {}", words::first_of(&each.collect::<Vec<_>>(), 4));
     let rows = found.iter().flat_map(|one| one.programs.rows("reason", |_| json!(one.reason)));
     let reasons = found.iter().map(|one| (one.reason.as_str(), one.number));
     let bad = Bad::new(first.ending.severity, explained(claim, server, first), summary)

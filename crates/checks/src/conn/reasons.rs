@@ -8,58 +8,59 @@ use crate::verdict::Phrase;
 pub(super) struct Ending {
     /// Whether one connection is worth a finding. Of the others a few are everyday life.
     pub(super) one_is_enough: bool,
-    /// Whether the server refused the client, or threw it out.
-    pub(super) is_refusal: bool,
+    /// What the server did, in the simple past, and to what: `rejected`, `login`.
+    pub(super) did: (&'static str, &'static str),
+    /// What the server logs for it without debug logging.
+    pub(super) logged: Option<&'static str>,
     /// Whether it happens at the port for leaf nodes, and not to clients.
     pub(super) is_of_leafs: bool,
     pub(super) severity: Severity,
-    /// What to do, before the name of the client and after it. Without it, only the log of the server knows more.
-    step: Option<[&'static str; 2]>,
+    /// What to do, before the name of the client and after it.
+    step: [&'static str; 2],
 }
 
 impl Ending {
-    /// What the server has, in a claim.
-    pub(super) const fn what(self) -> &'static str {
-        match (self.is_of_leafs, self.is_refusal) {
-            (true, _) => "refused leaf connections",
-            (false, true) => "refused clients",
-            (false, false) => "lost connections",
-        }
-    }
-
     /// What to do about these clients. Many have no name and are known by their address.
     pub(super) fn step(self, clients: &[&str]) -> Phrase {
-        match self.step {
-            Some([before, after]) => Phrase::from(before).names(clients).text(after),
-            None => Phrase::from("look in the log of ")
-                .subject()
-                .text(" for errors on connections from ")
-                .names(clients),
-        }
+        Phrase::from(self.step[0]).names(clients).text(self.step[1])
+    }
+
+    const fn logging(self, text: &'static str) -> Self {
+        Self { logged: Some(text), ..self }
     }
 }
 
 /// The network broke, or the client was killed.
 const LOST: Ending = Ending {
     one_is_enough: false,
-    is_refusal: false,
+    did: ("lost", "client connection"),
+    logged: None,
     is_of_leafs: false,
     severity: Severity::Info,
-    step: None,
+    step: ["check whether ", " crashed, or whether the network dropped the connections"],
 };
 
 /// Somebody retries with something that will not get better. Port scanners cause a few of these.
-const fn refused(before: &'static str, after: &'static str) -> Ending {
-    Ending { is_refusal: true, severity: Severity::Warning, step: Some([before, after]), ..LOST }
+const fn refused(what: &'static str, step: [&'static str; 2]) -> Ending {
+    Ending { did: ("rejected", what), severity: Severity::Warning, step, ..LOST }
 }
 
 /// A refusal that only happens to a real client.
 const fn refused_once(before: &'static str, after: &'static str) -> Ending {
-    Ending { one_is_enough: true, ..refused(before, after) }
+    Ending { one_is_enough: true, ..refused("connection", [before, after]) }
+}
+
+/// The server closed a connection that it had accepted.
+const fn disconnected(before: &'static str, after: &'static str) -> Ending {
+    Ending { did: ("disconnected", "client"), ..refused_once(before, after) }
 }
 
 const fn refused_leaf(before: &'static str, after: &'static str) -> Ending {
-    Ending { is_of_leafs: true, ..refused_once(before, after) }
+    Ending {
+        is_of_leafs: true,
+        did: ("rejected", "leafnode connection"),
+        ..refused_once(before, after)
+    }
 }
 
 /// What a reason says; `None` if connections end like that when all is well, or if another check
@@ -69,40 +70,77 @@ pub(super) fn ending(reason: &str) -> Option<Ending> {
         "" | "Client Closed" | "Server Shutdown" | "Kicked" | "Internal Client"
         | "Stale Connection" => return None,
         slow if slow.starts_with("Slow Consumer") => return None,
-        "Authentication Failure" | "Authentication Timeout" => {
-            refused("correct the credentials of ", "")
+        "Authentication Failure" => {
+            refused("login", ["correct the credentials of ", ""]).logging("authentication error")
         }
-        "TLS Handshake Failure" => refused(
-            "check the TLS certificates of ",
-            " and of the server, and the CAs that both trust",
+        "Authentication Timeout" => refused(
+            "login",
+            ["check why ", " did not authenticate within the authorization timeout"],
         ),
+        "TLS Handshake Failure" => refused(
+            "connection",
+            ["check the TLS certificates of ", " and of the server, and the CAs that both trust"],
+        )
+        .logging("TLS handshake error"),
         "Authentication Expired" | "Credentials Revoked" => {
-            refused_once("give ", " new credentials")
+            disconnected("issue new credentials for ", "")
         }
         "Proxy Required" => refused_once("connect ", " through the proxy"),
         "Proxy Not Trusted" => {
-            refused_once("check that the server trusts the key of the proxy in front of ", "")
+            refused_once("check that proxies.trusted lists the key of the proxy in front of ", "")
         }
         "Bad Client Protocol Version"
         | "No Responders Requires Headers"
         | "Message Header Violation" => refused_once("update the client library of ", ""),
-        limit if limit.starts_with("Maximum ") => {
-            refused_once("look at the limit that ", " exceeded")
-        }
+        limit if limit.starts_with("Maximum ") => exceeded(limit),
         "Minimum Version Required" => {
-            refused_leaf("upgrade the leaf node ", " to the `min_version` of its hub")
+            refused_leaf("upgrade the leaf node ", " to the min_version of the hub")
         }
         "Cluster Names Identical" => {
-            refused_leaf("give the leaf node ", " another cluster name than its hub")
+            refused_leaf("give the leaf node ", " a cluster name that differs from that of the hub")
         }
-        "Incorrect Port" => refused_leaf("correct the port to which ", " connects"),
+        "Incorrect Port" => refused_leaf("correct the port in the URL that ", " connects to"),
         // Whatever speaks another protocol to the port ends like this, such as an HTTP probe.
-        "Parse Error" | "Protocol Violation" => Ending { is_refusal: true, ..LOST },
-        "Duplicate Client ID" => {
-            Ending { step: Some(["give each device ", " an id of its own"]), ..LOST }
-        }
+        "Parse Error" | "Protocol Violation" => Ending {
+            did: ("rejected", "connection"),
+            step: ["check what connects from ", ", because it does not speak the NATS protocol"],
+            ..LOST
+        },
+        "Duplicate Client ID" => Ending {
+            did: ("disconnected", "MQTT client"),
+            step: ["give each MQTT client of ", " its own client ID"],
+            ..LOST
+        },
         _ => LOST,
     })
+}
+
+/// A limit of the server or of the account.
+fn exceeded(reason: &str) -> Ending {
+    match reason {
+        "Maximum Connections Exceeded" => {
+            refused_once("raise max_connections, or connect ", " to another server")
+                .logging("maximum connections exceeded")
+        }
+        "Maximum Account Connections Exceeded" => refused_once(
+            "raise the connection limit of the account of ",
+            ", or close unused connections",
+        )
+        .logging("maximum account active connections exceeded"),
+        "Maximum Message Payload Exceeded" => {
+            disconnected("publish smaller messages from ", ", or raise max_payload")
+                .logging("maximum payload exceeded")
+        }
+        "Maximum Control Line Exceeded" => {
+            disconnected("use shorter subjects or credentials in ", ", or raise max_control_line")
+                .logging("maximum control line exceeded")
+        }
+        "Maximum Subscriptions Exceeded" => {
+            disconnected("reduce the subscriptions of ", ", or raise max_subscriptions")
+                .logging("maximum subscriptions exceeded")
+        }
+        _ => disconnected("check which limit ", " exceeded"),
+    }
 }
 
 #[cfg(test)]
@@ -114,22 +152,22 @@ mod tests {
         for reason in ["Client Closed", "Slow Consumer (Pending Bytes)", "Stale Connection"] {
             assert_eq!(ending(reason), None, "{reason}");
         }
-        let of = |reason| ending(reason).map(|ending| (ending.one_is_enough, ending.is_refusal));
-        assert_eq!(of("Maximum Connections Exceeded"), Some((true, true)));
-        assert_eq!(of("Authentication Failure"), Some((false, true)));
-        assert_eq!(of("Read Error"), Some((false, false)));
-        assert_eq!(of("a reason of a later release"), Some((false, false)));
+        let of = |reason| ending(reason).map(|ending| (ending.one_is_enough, ending.did.0));
+        assert_eq!(of("Maximum Connections Exceeded"), Some((true, "rejected")));
+        assert_eq!(of("Authentication Failure"), Some((false, "rejected")));
+        assert_eq!(of("Read Error"), Some((false, "lost")));
+        assert_eq!(of("a reason of a later release"), Some((false, "lost")));
     }
 
     #[test]
     fn a_refusal_is_no_lost_connection() {
-        let what = |reason| ending(reason).map(super::Ending::what);
+        let what = |reason| ending(reason).map(|ending| ending.did);
         for reason in ["TLS Handshake Failure", "Proxy Not Trusted", "Bad Client Protocol Version"]
         {
-            assert_eq!(what(reason), Some("refused clients"), "{reason}");
+            assert_eq!(what(reason), Some(("rejected", "connection")), "{reason}");
         }
         for reason in ["Minimum Version Required", "Cluster Names Identical", "Incorrect Port"] {
-            assert_eq!(what(reason), Some("refused leaf connections"), "{reason}");
+            assert_eq!(what(reason), Some(("rejected", "leafnode connection")), "{reason}");
         }
     }
 }

@@ -15,16 +15,25 @@ use super::attendance::Attendance;
 use super::entries::{Entity, Entry, Seen, ToldRow};
 use super::hidden::Hidden;
 use crate::report::Subject;
-use crate::subjects::{account, servers_without};
+use crate::subjects::{account, seat_of, servers_without};
 use crate::verdict::Reason;
 
 /// What each server counts of an account.
 #[derive(Default)]
 pub(crate) struct Counts {
-    /// The rows, each with the start of its server.
-    pub(crate) servers: Vec<(ToldRow, Option<Timestamp>)>,
+    /// One for each server that has the account.
+    pub(crate) servers: Vec<Counted>,
     /// The servers that do not tell their statistics.
     silent: Option<Hidden>,
+}
+
+/// The counters of an account on one server.
+pub(crate) struct Counted {
+    pub(crate) told: ToldRow,
+    /// When the server started.
+    pub(crate) start: Option<Timestamp>,
+    /// The server as the subject of other checks.
+    pub(crate) seat: Option<Arc<Subject>>,
 }
 
 impl Entity for AccountCounters {
@@ -37,12 +46,17 @@ impl Entity for AccountCounters {
         for (id, bare, statistics) in view.rows::<AccountStatistics>() {
             let server = census.servers.get(id);
             let start = server.and_then(|server| Some(server.start.as_ref()?.value));
+            let seat = server.map(|server| Arc::new(seat_of(&id.into(), server)));
             let server = server.map_or_else(|| id.into(), |server| server.name.clone());
             told.insert(id);
             for row in statistics.below::<Self>() {
                 let Ok(account) = row.get(counters::ID) else { continue };
-                let row = ToldRow { row: row.keep(), server: server.clone(), bare };
-                accounts.entry(account).or_default().push((row, start));
+                let told = ToldRow { row: row.keep(), server: server.clone(), bare };
+                accounts.entry(account).or_default().push(Counted {
+                    told,
+                    start,
+                    seat: seat.clone(),
+                });
             }
         }
         // The servers use an account of their own, which nobody has to mend.
@@ -51,10 +65,10 @@ impl Entity for AccountCounters {
         let by = servers_without(view, &Endpoint::ACCOUNT_STATZ, &told).into_iter();
         let by: Vec<Subject> = by.map(|(server, _)| server).collect();
         let silent = (!by.is_empty()).then_some(Hidden::behind_all(Reason::ServerSilent, by));
-        let entry = |(id, servers): (SmolStr, Vec<(ToldRow, Option<Timestamp>)>)| {
+        let entry = |(id, servers): (SmolStr, Vec<Counted>)| {
             let (row, context) = match &system {
                 Ok(_) => {
-                    let first = servers.first().map(|(told, _)| told.clone());
+                    let first = servers.first().map(|first| first.told.clone());
                     (first.ok_or(Reason::ServerSilent), Counts { servers, silent: silent.clone() })
                 }
                 Err(why) => {

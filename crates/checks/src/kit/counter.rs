@@ -30,9 +30,9 @@ pub(crate) struct Trouble {
     /// How often.
     pub(crate) count: u64,
     /// The same together with the epochs before, as far as each had trouble: the number for the whole finding.
-    total: u64,
+    pub(crate) total: u64,
     /// Whether that is since the start of the process, because there is no epoch before.
-    since_start: bool,
+    pub(crate) since_start: bool,
 }
 
 impl Counter {

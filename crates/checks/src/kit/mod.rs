@@ -61,7 +61,7 @@ pub(crate) use consumer::{ON_CONSUMERS, SECOND_LOOK, consumer_clock, idle_ms, is
 pub(crate) use counter::{Counter, HOUR_MS, PER_HOUR, Trouble};
 pub(crate) use ended::Ended;
 pub(crate) use entries::{Entity, Entries, Seen, ToldRow};
-pub(crate) use expiry::{CRITICAL_WITHIN, EXPIRING_WITHIN, URGENT_WITHIN, urgency};
+pub(crate) use expiry::{CRITICAL_WITHIN, EXPIRING_WITHIN, URGENT_WITHIN, urgency, valid_until};
 pub(crate) use gateway::ON_GATEWAYS;
 pub(crate) use group::{Grouped, Silent};
 pub(crate) use hidden::Hidden;

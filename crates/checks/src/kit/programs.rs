@@ -163,6 +163,11 @@ impl<V: Copy> Programs<V> {
         self.0.iter().map(Program::name).collect::<BTreeSet<_>>().into_iter().collect()
     }
 
+    /// Their names in their order, each with its worst value.
+    pub(crate) fn worst(&self) -> impl Iterator<Item = (&str, V)> {
+        self.0.iter().map(|program| (program.name(), program.worst))
+    }
+
     /// Their accounts.
     pub(crate) fn accounts(&self) -> BTreeSet<&SmolStr> {
         self.0.iter().map(|program| &program.identity.account).collect()

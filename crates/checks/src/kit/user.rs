@@ -16,7 +16,7 @@ use super::{Client, ClientLists, Hidden, Judged, ON_CLIENTS, Outcome, report};
 use crate::check::{Check, Follow, Scan};
 use crate::report::Subject;
 use crate::subjects;
-use crate::verdict::{Fact, Judging, Reason};
+use crate::verdict::{Fact, Judging, Reading, Reason};
 
 /// What all checks on users declare. A server is `ok` if its users are known.
 pub(crate) const ON_USERS: Check = Check { subject: "user, server", ..ON_CLIENTS };
@@ -25,6 +25,11 @@ pub(crate) const ON_USERS: Check = Check { subject: "user, server", ..ON_CLIENTS
 pub(crate) trait UserCheck: 'static {
     /// Judges the connections that are listed. If there may be others, only a finding counts.
     fn judge(user: &Login, at: &Judging<'_>) -> Judged;
+
+    /// The number that the verdict rests on, if there is one.
+    fn reading(_: &Login, _: &Judging<'_>) -> Option<Reading> {
+        None
+    }
 }
 
 /// The scan of a check on users.
@@ -195,13 +200,17 @@ impl<C: UserCheck> Follow for Users<C> {
                     found.remove(key);
                 }),
             };
-            report(subjects::user(key), judged, out);
+            let subject = Arc::new(subjects::user(key));
+            if let Some(reading) = C::reading(user, out).filter(|_| judged.is_ok()) {
+                out.measure(&subject, reading);
+            }
+            report(subject, judged, out);
         }
         if let Some(hidden) = hidden {
             out.others_unknown(hidden.reason);
         }
         for key in found.iter().filter(|key| !users.contains_key(key)) {
-            let ended = Outcome::Ended("the user has no connection any more");
+            let ended = Outcome::Ended("the user is no longer connected");
             report(subjects::user(key), if_all_listed(ended), out);
         }
         found.retain(|key| hidden.is_some() || users.contains_key(key));

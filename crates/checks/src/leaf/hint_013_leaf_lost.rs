@@ -1,4 +1,4 @@
-//! `HINT_013`: a leaf node has lost its connection to the hub.
+//! `HINT_013`: a leaf node is disconnected from its hub.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,14 +19,14 @@ use crate::report::{Severity, Subject, rfc3339};
 use crate::settings::Threshold;
 use crate::subjects::{seat_of, silent_servers, unheard};
 use crate::verdict::{
-    Citation, Claim, FindingDraft, Judging, Phrase, Reason, Verb, millis_between,
+    Citation, Claim, Command, FindingDraft, Judging, Phrase, Reason, Verb, millis_between,
 };
 use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_013",
     slug: "leaf-lost",
-    title: "a leaf node has lost its connection to the hub",
+    title: "a leaf node is disconnected from its hub",
     severity: Severity::Warning,
     category: "Health",
     subject: "leaf node",
@@ -37,11 +37,17 @@ pub(super) static CHECK: Check = Check {
     page: include_str!("hint_013_leaf_lost.md"),
 };
 
-static LONG_GONE: Threshold =
-    Threshold::seconds("long_gone", 86_400, "a leaf node that is away for longer is info");
+static LONG_GONE: Threshold = Threshold::seconds(
+    "long_gone",
+    86_400,
+    "a leaf node that has been disconnected for longer is reported as info",
+);
 
-static ROAMING: Threshold =
-    Threshold::count("roaming", 5, "one that went away more often than this is info");
+static ROAMING: Threshold = Threshold::count(
+    "roaming",
+    5,
+    "a leaf node that disconnected more often than this is reported as info",
+);
 
 /// Milliseconds after which a leaf node that does not come back is forgotten.
 const FORGOTTEN_AFTER_MS: i64 = 30 * 86_400_000;
@@ -146,7 +152,7 @@ impl Follow for LeafLost {
                 return true;
             }
             if millis_between(one.seen, out.context.time) >= FORGOTTEN_AFTER_MS {
-                out.ended(subject, "it has been away for 30 days");
+                out.ended(subject, "the leaf node has been disconnected for 30 days");
                 return false;
             }
             one.times += u64::from(!one.is_away);
@@ -210,10 +216,19 @@ fn draft(name: &str, one: &Known, leafs: &Leafs, out: &Judging<'_>) -> FindingDr
         "lost"
     };
     let (cluster, server) = &one.hub;
-    let step = Phrase::from("check that ").subject().text(" runs and reaches ").name(cluster);
-    let mut claim = Claim::new(Verb::BE, "not connected to the hub", step)
-        .detail(Phrase::from("last seen at ").name(server))
-        .concluded("no server of the hub lists it");
+    let step = Phrase::from("check that ")
+        .subject()
+        .text(" is running and can reach the leafnode port of ")
+        .name(cluster);
+    let log =
+        |words: &str| Phrase::from(words).name(server).text(" for \"Leafnode connection closed\"");
+    let mut claim = Claim::new(Verb::BE, "disconnected from the hub", step)
+        .run(Command::new("nats server report leafnodes"))
+        .then(log("search the log of "))
+        .at_that_time()
+        .detail(Phrase::from("last connected to ").name(server))
+        .afterwards(log("to find the cause, search the log of "))
+        .concluded("no server of the hub lists the leafnode connection");
     if let Some(seat) = &one.seat {
         claim = claim.explained_by("HINT_001", seat.clone());
     }
@@ -225,7 +240,10 @@ fn draft(name: &str, one: &Known, leafs: &Leafs, out: &Judging<'_>) -> FindingDr
     FindingDraft {
         severity: if kind == "lost" { Severity::Warning } else { Severity::Info },
         claim,
-        summary: format!("last seen {} ago, at {server}", words::duration_ms(away_ms)),
+        summary: format!(
+            "no server of {cluster} lists the leaf node, which was last seen on {server} {} ago",
+            words::duration_ms(away_ms)
+        ),
         key_fields: BTreeMap::from([("kind", kind.into())]),
         details: json!({
             "kind": kind, "hub": cluster, "server": server, "last_seen": rfc3339(one.seen),

@@ -1,4 +1,4 @@
-//! `LEAF_001`: the name of a leaf node has a blank.
+//! `LEAF_001`: the server name of a leaf node contains whitespace.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Leaf;
@@ -7,12 +7,12 @@ use nats_hindsight_model::rows::tables::link::leaf;
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_LEAFS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "LEAF_001",
     slug: "leafnode-name-whitespace",
-    title: "the name of a leaf node has a blank",
+    title: "the server name of a leaf node contains whitespace",
     severity: Severity::Warning,
     category: "Consistency",
     scan: scan::<LeafnodeNameWhitespace>(),
@@ -33,9 +33,15 @@ impl RowCheck for LeafnodeNameWhitespace {
         if !name.contains(char::is_whitespace) {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("give ").subject().text(" a server name without blanks");
-        let claim = Claim::new(Verb::HAVE, "a name with a blank", step);
-        let summary = "servers from 2.11 on refuse to start with such a name";
+        let step = Phrase::from("remove the whitespace from the server_name of ")
+            .subject()
+            .text(" before upgrading to 2.11 or later");
+        let cause = Phrase::from("to find the cause, check how server_name was set on ").subject();
+        let claim = Claim::new(Verb::HAVE, "whitespace in its server_name", step)
+            .run(Command::new("nats server report leafnodes"))
+            .afterwards(cause);
+        let summary = "the server_name contains whitespace, and nats-server 2.11 and later refuse to \
+                       start with a space in it";
         Bad::new(Severity::Warning, claim, summary).columns(vec![leaf::NAME.declared()]).into()
     }
 }

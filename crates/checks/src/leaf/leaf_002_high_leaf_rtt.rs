@@ -1,4 +1,4 @@
-//! `LEAF_002`: a leaf node is far away from its hub.
+//! `LEAF_002`: a leafnode connection has a high RTT.
 
 use std::time::Duration;
 
@@ -10,12 +10,12 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_LEAFS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "LEAF_002",
     slug: "high-leaf-rtt",
-    title: "a leaf node is far away from its hub",
+    title: "a leafnode connection has a high RTT",
     severity: Severity::Info,
     category: "Performance",
     thresholds: &[&RTT],
@@ -24,7 +24,7 @@ pub(super) static CHECK: Check = Check {
     ..ON_LEAFS
 };
 
-static RTT: Threshold = Threshold::millis("rtt", 100, "a round trip is long from here on");
+static RTT: Threshold = Threshold::millis("rtt", 100, "RTT at which it is reported");
 
 struct HighLeafRtt;
 
@@ -46,14 +46,24 @@ impl RowCheck for HighLeafRtt {
             return Err(Reason::NotMeasured.into());
         };
         let first = *first.get_or_insert(rtt.value);
-        if rtt.value.as_millis() < u128::from(at.settings.count(&RTT)) {
+        let most = at.settings.count(&RTT);
+        let reading = Reading::nanoseconds(
+            "leafnode RTT",
+            u64::try_from(rtt.value.as_nanos()).unwrap_or(u64::MAX),
+        );
+        at.measure(node.subject(), reading.limit("threshold", most.saturating_mul(1_000_000)));
+        if rtt.value.as_millis() < u128::from(most) {
             return Ok(Outcome::Ok);
         }
         let millis = |rtt: Duration| u64::try_from(rtt.as_millis()).unwrap_or(u64::MAX);
-        let step = Phrase::from("connect ").subject().text(" to a hub nearby, if there is one");
-        let claim = Claim::new(Verb::BE, "far away from the hub", step)
-            .detail(format!("{} ms", millis(rtt.value)));
-        let summary = format!("a message needs {} ms to the leaf node and back", millis(rtt.value));
+        let step = Phrase::from("check the network path of ")
+            .subject()
+            .text(", and use a closer hub if there is one");
+        let measured = format!("{} ms (threshold {most} ms)", millis(rtt.value));
+        let claim = Claim::new(Verb::HAVE, "a high RTT to the hub", step)
+            .run(Command::new("nats server report leafnodes"))
+            .detail(measured.as_str());
+        let summary = format!("the RTT between the hub and the leaf node is {measured}");
         Bad::new(Severity::Info, claim, summary)
             .columns(Vec::new())
             .detail("rtt_ms", millis(rtt.value))

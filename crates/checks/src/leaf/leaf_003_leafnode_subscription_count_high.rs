@@ -1,4 +1,4 @@
-//! `LEAF_003`: a leaf node has very many subscriptions.
+//! `LEAF_003`: a leafnode connection carries a high number of subscriptions.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Leaf;
@@ -8,12 +8,13 @@ use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_LEAFS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
+use crate::words;
 
 pub(super) static CHECK: Check = Check {
     code: "LEAF_003",
     slug: "leafnode-subscription-count-high",
-    title: "a leaf node has very many subscriptions",
+    title: "a leafnode connection carries a high number of subscriptions",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SUBSCRIPTIONS, &MANY],
@@ -22,10 +23,17 @@ pub(super) static CHECK: Check = Check {
     ..ON_LEAFS
 };
 
-static SUBSCRIPTIONS: Threshold =
-    Threshold::count("subscriptions", 100_000, "subscriptions of one leaf connection");
+static SUBSCRIPTIONS: Threshold = Threshold::count(
+    "subscriptions",
+    100_000,
+    "subscriptions on one leafnode connection at which it is reported as info",
+);
 
-static MANY: Threshold = Threshold::count("many", 250_000, "so many are a warning");
+static MANY: Threshold = Threshold::count(
+    "many",
+    250_000,
+    "subscriptions on one leafnode connection at which it is a warning",
+);
 
 struct LeafnodeSubscriptionCountHigh;
 
@@ -42,15 +50,28 @@ impl RowCheck for LeafnodeSubscriptionCountHigh {
     fn judge(node: &Seen<'_, Leaf>, (): &mut (), at: &Judging<'_>) -> Judged {
         let most = node.of_each(leaf::SUBSCRIPTIONS)?.into_iter().max_by_key(|told| told.value);
         let Some(most) = most else { return Err(Reason::FieldUnseen.into()) };
+        let least = at.settings.count(&SUBSCRIPTIONS);
+        at.measure(
+            node.subject(),
+            Reading::count("subscriptions", most.value).limit("threshold", least),
+        );
         let severity = match most.value {
             many if many >= at.settings.count(&MANY) => Severity::Warning,
-            many if many >= at.settings.count(&SUBSCRIPTIONS) => Severity::Info,
+            many if many >= least => Severity::Info,
             _ => return Ok(Outcome::Ok),
         };
-        let step = Phrase::from("subscribe to fewer, wider subjects at ").subject();
-        let claim = Claim::new(Verb::HAVE, "very many subscriptions", step)
-            .detail(format!("{} on one connection", most.value));
-        let summary = format!("all {} subscriptions are sent again when it reconnects", most.value);
+        let step =
+            Phrase::from("use wildcards to reduce the number of subscriptions on ").subject();
+        let cause = Phrase::from("to find the cause, check which clients subscribed on ").subject();
+        let (number, least) = (words::number(most.value), words::number(least));
+        let claim = Claim::new(Verb::HAVE, "a high subscription count", step)
+            .run(Command::new("nats server report leafnodes --sort=subs"))
+            .detail(format!("{number} on one leafnode connection (threshold {least})"))
+            .afterwards(cause);
+        let summary = format!(
+            "one leafnode connection carries {number} subscriptions (threshold {least}), and all of \
+             them are sent again on every reconnect"
+        );
         Bad::new(severity, claim, summary)
             .columns(Vec::new())
             .detail("subscriptions", most.value)

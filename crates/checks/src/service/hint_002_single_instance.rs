@@ -1,4 +1,4 @@
-//! `HINT_002`: a service has a single instance, whose loss would be an outage.
+//! `HINT_002`: a service runs as a single instance, without failover.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,12 +17,12 @@ use crate::check::{Check, Follow, Scan};
 use crate::evidence::{listed, searched};
 use crate::report::{Severity, rfc3339};
 use crate::services::{ServiceView, reason, server_name, services, views};
-use crate::verdict::{Citation, Claim, Fact, FindingDraft, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Citation, Claim, Command, Fact, FindingDraft, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_002",
     slug: "single-instance",
-    title: "a service has a single instance, whose loss would be an outage",
+    title: "a service runs as a single instance, without failover",
     severity: Severity::Info,
     category: "Health",
     subject: "service",
@@ -139,7 +139,7 @@ fn judge_service(view: &ServiceView<'_>, history: &mut History, out: &mut Judgin
     match &view.status.presence {
         Presence::NoInstances(_) => {
             history.alone_since = None;
-            return out.ended(subject, "no instance is left, see SERVICE_002");
+            return out.ended(subject, "the service has no instances left, see SERVICE_002");
         }
         Presence::Unknown(doubt) => {
             let (reason, hides) = reason(doubt);
@@ -229,22 +229,33 @@ impl Alone<'_> {
         };
         let by = if self.instance.answered { "" } else { ", known only by its connection" };
         match &self.history.more {
-            Some((_, ids)) => format!("1 instance is left of {}, {place}{by}", ids.len()),
-            None => format!("1 instance, {place}{by}"),
+            Some((_, ids)) => format!("only 1 of {} instances is left, {place}{by}", ids.len()),
+            None => format!("the only instance runs {place}{by}"),
         }
     }
 
     fn claim(&self) -> Claim {
         let server = self.instance.connection.as_ref().map(|c| server_name(&c.server, self.facts));
-        let place = match (server, self.leaf()) {
-            (Some(server), _) => Phrase::from("on ").name(&server),
-            (None, Some(leaf)) => Phrase::from("behind ").name(leaf),
-            (None, None) => Phrase::default(),
+        let count = match &self.history.more {
+            Some((_, ids)) => Phrase::from(format!("1 of {} instances left", ids.len())),
+            None => Phrase::from("a single instance"),
         };
-        let start = Phrase::from("start a second instance of ").subject();
-        Claim::new(Verb::HAVE, "a single instance", start)
-            .detail(place)
-            .concluded("one instance answers, and no list of connections shows another one")
+        let detail = match (server, self.leaf()) {
+            (Some(server), _) => count.text(" on ").name(&server),
+            (None, Some(leaf)) => count.text(" behind leaf node ").name(leaf),
+            (None, None) => count,
+        };
+        let step = Phrase::from("consider running a second instance of ")
+            .subject()
+            .text(" on another host, so that a restart is not an outage");
+        Claim::new(
+            Verb::state("could use", "could use", "could have used"),
+            "a second instance",
+            step,
+        )
+        .run(Command::new("nats service list {service}"))
+        .detail(detail)
+        .concluded("one instance responds, and no server lists a connection of another one")
     }
 
     /// The leaf node whose connection lists it, if nothing else does.

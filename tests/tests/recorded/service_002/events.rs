@@ -46,9 +46,9 @@ fn the_reason_of_each_disconnect_is_reported_and_remembered() {
     let all = connections(&minutes(1).epochs[0]);
     assert_eq!(all.len(), 3);
     for (reason, word, clause) in [
-        ("Client Closed", "client_closed", "its clients closed their connections or ended"),
-        ("Authentication Expired", "credentials", "its credentials expired or were taken away"),
-        ("Slow Consumer (Pending Bytes)", "slow_consumer", "too slowly"),
+        ("Client Closed", "client_closed", "closed their connections or exited"),
+        ("Authentication Expired", "credentials", "its credentials expired or were revoked"),
+        ("Slow Consumer (Pending Bytes)", "slow_consumer", "as slow consumers"),
         ("Stale Connection", "stale", "stopped answering pings"),
     ] {
         let story = gone(|index, epoch| {
@@ -82,7 +82,7 @@ fn different_reasons_are_listed_without_a_common_clause() {
     });
     let (why, stops, summary) = finding_details(&story);
     assert_eq!((why, stops), (json!(["client_closed", "stale"]), 2));
-    assert!(!summary.contains("clients"), "{summary}");
+    assert!(!summary.contains("its instances"), "{summary}");
 }
 
 #[test]

@@ -40,7 +40,7 @@ fn a_disabled_queue_group_differs_from_the_default() {
     let finding = judged.finding(CODE, ORDERS);
     assert_eq!(sides(finding), [(json!(""), 1), (json!("q"), 2)]);
     assert_eq!(finding.details["differences"][0]["times_served"], 2);
-    assert!(finding.summary.contains("2 × q, 1 × none"), "{}", finding.summary);
+    assert!(finding.summary.contains("2 with q, 1 with none"), "{}", finding.summary);
     let judged = judge(&off(&[0, 1]), &[]);
     let served = &judged.finding(CODE, ORDERS).details["differences"][0]["times_served"];
     assert_eq!(

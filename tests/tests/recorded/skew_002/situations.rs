@@ -75,7 +75,7 @@ fn a_finding_names_the_instance_with_another_endpoint() {
     let facts = finding.evidence.iter().map(|fact| (fact.name.as_str(), fact.value.as_str()));
     let (with, without) = (("endpoint", Some("refund")), ("endpoint", None));
     assert_eq!(facts.collect::<Vec<_>>(), [with, without, without], "the outlier first");
-    assert!(finding.summary.contains("1 of 3 announce endpoint refund"), "{}", finding.summary);
+    assert!(finding.summary.contains("exists on 1 of 3 instances"), "{}", finding.summary);
 }
 
 #[test]
@@ -119,7 +119,7 @@ fn a_mute_instance_leaves_it_unknown_unless_the_others_differ() {
     assert_eq!(judged.verdicts(CODE, ORDERS), ["finding"]);
     let finding = judged.finding(CODE, ORDERS);
     assert_eq!(texts(&finding.details["silent"]), [all[0].as_str()]);
-    assert!(finding.summary.ends_with("1 gave no INFO"), "{}", finding.summary);
+    assert!(finding.summary.ends_with("1 did not respond to $SRV.INFO"), "{}", finding.summary);
 }
 
 #[test]

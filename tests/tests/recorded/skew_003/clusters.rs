@@ -109,7 +109,7 @@ fn the_sides_of_a_cluster_have_messages_and_connections() {
     assert_eq!(connections(details, AFTER), [json!(3), json!(3)]);
     assert_eq!(lasted(details), (json!(100), json!(180)));
     assert_eq!(side(details, AFTER).get("errors_per_million"), None);
-    assert_eq!(finding.summary, "1 server on 2.12.8, 2 servers on 2.14.6 at the same time");
+    assert_eq!(finding.summary, "1 server on 2.12.8 and 2 on 2.14.6 ran at the same time");
 }
 
 #[test]

@@ -77,7 +77,7 @@ fn a_window_shows_its_gaps_and_its_end() {
     let lines = ledger(&text);
     let gap = "    seen in 2 epochs; not known in epoch 2: an instance of the service did not";
     assert!(lines.contains(&gap), "{text}");
-    assert!(lines.contains(&"    ended: the service has no instance any more"), "{text}");
+    assert!(lines.contains(&"    ended: the service has no instances left"), "{text}");
 }
 
 #[test]

@@ -13,7 +13,7 @@ fn a_window_opens_with_the_second_version_and_closes_with_the_last() {
     let finding = judged.finding(CODE, ORDERS);
     assert_eq!(span(finding), (1, 2, Some((3, "cured"))));
     assert_eq!(finding.severity.as_str(), "info");
-    assert_eq!(finding.summary, "2 instances on 1.2.0, 1 instance on 1.3.0 at the same time");
+    assert_eq!(finding.summary, "2 instances on 1.2.0 and 1 on 1.3.0 ran at the same time");
     assert_eq!(finding.evidence.len(), 3);
     assert_eq!(finding.evidence[0].value, json!(OLD));
 }
@@ -80,7 +80,7 @@ fn a_window_ends_with_the_service() {
     let finding = judged.finding(CODE, ORDERS);
     assert_eq!(span(finding), (1, 2, Some((3, "ended"))));
     let closed = finding.closed.as_ref().unwrap();
-    assert_eq!(closed.because, "the service has no instance any more");
+    assert_eq!(closed.because, "the service has no instances left");
     assert_eq!(lasted(&finding.details), (json!(90), json!(180)), "final numbers");
     assert_eq!(served(&finding.details, NEW), four([Some(17), None, Some(3), None]));
 }

@@ -12,10 +12,10 @@ use smol_str::SmolStr;
 
 use super::facets::{Facet, Facets};
 use super::history::{History, Origin};
-use crate::disagreement::{self, Stage, beside};
-use crate::report::Severity;
-use crate::services::server_name;
-use crate::verdict::{Citation, Claim, Fact, FindingDraft, Phrase, Verb, with_rows};
+use crate::disagreement::{self, Stage};
+use crate::report::{Sentence, Severity};
+use crate::services::{server_name, spread};
+use crate::verdict::{Citation, Claim, Command, Fact, FindingDraft, Phrase, Verb, with_rows};
 
 /// Most instances listed per version; the rest is counted.
 const MAX_LISTED: usize = 50;
@@ -74,17 +74,64 @@ pub(super) fn draft(
 }
 
 fn claim(facets: &Facets<'_>, origin: &Origin) -> Claim {
-    let mut sides: Vec<(SmolStr, usize)> = facets.counts(origin.side).into_iter().collect();
-    sides.order_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
-    let sides: Vec<SmolStr> = sides.into_iter().map(|(value, _)| value).collect();
-    let (step, next) = match origin.stage {
-        Stage::Rolling => ("let the rollout of ", " finish, and watch its errors"),
-        _ => ("finish the rollout of ", ", or take it back"),
+    let what = match origin.side {
+        Facet::AppVersion => Phrase::from("mixed versions"),
+        Facet::LibraryVersion => Phrase::from("mixed client library versions"),
+        Facet::Language => {
+            let add = |all: Sentence, (name, _): &(&str, usize)| all.text("in ").name(name);
+            let languages = Sentence::default().list(&sides(facets, origin.side), 3, add);
+            Phrase::from("instances ").sentence(&languages)
+        }
     };
-    Claim::new(Verb::RUN, beside(&sides), Phrase::from(step).subject().text(next))
-        .then("compare the error rates of both sides first")
-        .detail(origin.stage.in_a_word())
-        .in_part_if_silent(facets.silent().len())
+    let stage = match (origin.stage, origin.shape) {
+        (Stage::Rolling, _) => " (rollout in progress)",
+        (_, Some("canary")) => " (canary or stalled rollout)",
+        (_, Some("stalled_rollout")) => " (rollout stalled)",
+        (_, Some(_)) => " (no rollout in progress)",
+        _ => "",
+    };
+    let (step, next) = match (origin.stage, origin.side) {
+        (_, Facet::Language) => {
+            ("check whether every implementation of ", " is meant to run, and stop the others")
+        }
+        (Stage::Rolling, _) => {
+            ("let the rollout of ", " finish, and watch the errors of the new instances")
+        }
+        _ => {
+            ("compare the errors of the instances of ", ", then finish the rollout or roll it back")
+        }
+    };
+    let claim = Claim::new(Verb::HAVE, what, Phrase::from(step).subject().text(next))
+        .run(Command::new("nats service stats {service}"))
+        .detail(Phrase::default().sentence(&instances(facets, origin.side)).text(stage))
+        .afterwards(Phrase::from("to find the cause, check the deployments of ").subject())
+        .in_part_if_silent(facets.silent().len());
+    match origin.side {
+        Facet::Language => claim.together("instances in several languages"),
+        _ => claim,
+    }
+}
+
+/// The variants of a facet as people write them, each with its number of instances, the largest first.
+fn sides<'a>(facets: &'a Facets<'_>, facet: Facet) -> Vec<(&'a str, usize)> {
+    let name = |value: &'a str| if facet == Facet::Language { language(value) } else { value };
+    let sides = facets.values(facet).iter().map(|(value, ids)| (name(value), ids.len()));
+    let mut sides: Vec<_> = sides.collect();
+    sides.order_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(b.0)));
+    sides
+}
+
+/// The name of a language for the `lang` that a client reports.
+fn language(lang: &str) -> &str {
+    const KNOWN: [&str; 9] =
+        ["C", "Elixir", "Go", "Java", "JavaScript", "Python", "Ruby", "Rust", "Swift"];
+    KNOWN.into_iter().find(|name| name.eq_ignore_ascii_case(lang)).unwrap_or(lang)
+}
+
+/// `3 instances on 1.3.0 and 1 on 1.2.0`.
+fn instances(facets: &Facets<'_>, facet: Facet) -> Sentence {
+    let preposition = if facet == Facet::Language { "in" } else { "on" };
+    spread(&sides(facets, facet), ["instance", "instances"], preposition)
 }
 
 /// The variant of more than half of the instances that show one.
@@ -212,24 +259,20 @@ fn error_rates(facets: &Facets<'_>, side: Facet, history: &History) -> Vec<Value
 }
 
 fn summary(facets: &Facets<'_>, fired: &BTreeSet<Facet>, origin: &Origin) -> String {
-    let mut parts: Vec<String> = Vec::new();
-    for facet in fired {
+    let part = |facet: &Facet| {
         let what = match facet {
-            Facet::AppVersion => "version",
-            Facet::Language => "language",
-            Facet::LibraryVersion => "library",
+            Facet::AppVersion => "versions",
+            Facet::Language => "languages",
+            Facet::LibraryVersion => "client libraries",
         };
-        let mut counts: Vec<(SmolStr, usize)> = facets.counts(*facet).into_iter().collect();
-        counts.order_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
-        let sides: Vec<String> =
-            counts.into_iter().map(|(value, count)| format!("{count} × {value}")).collect();
-        parts.push(format!("{what}: {}", sides.join(", ")));
-    }
+        format!("the {what} differ, with {}", instances(facets, *facet))
+    };
+    let parts: Vec<String> = fired.iter().map(part).collect();
     let stage = match (origin.stage, origin.shape) {
         (Stage::Rolling, _) => "a rollout is in progress",
-        (_, Some("canary")) => "stalled, and a few instances are newer",
-        (_, Some("stalled_rollout")) => "stalled, and a few instances are left behind",
-        (_, Some(_)) => "stalled",
+        (_, Some("canary")) => "a few instances are newer, as a canary or in a stalled rollout",
+        (_, Some("stalled_rollout")) => "the rollout has stalled and left a few instances behind",
+        (_, Some(_)) => "no rollout is in progress",
         _ => "it is not known whether a rollout is in progress",
     };
     let silent = match facets.silent().len() {

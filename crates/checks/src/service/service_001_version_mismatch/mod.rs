@@ -1,4 +1,4 @@
-//! `SERVICE_001`: the instances of one service differ in version, language or library.
+//! `SERVICE_001`: the instances of a service differ in version, language or client library.
 
 mod facets;
 mod finding;
@@ -23,7 +23,7 @@ use crate::verdict::{Judging, Reason};
 pub(super) static CHECK: Check = Check {
     code: "SERVICE_001",
     slug: "service-version-mismatch",
-    title: "instances of one service differ in version, language or library",
+    title: "the instances of a service differ in version, language or client library",
     severity: Severity::Warning,
     category: "Consistency",
     subject: "service",
@@ -37,10 +37,10 @@ pub(super) static CHECK: Check = Check {
 static RECENT: Threshold = Threshold::seconds(
     "recent",
     300,
-    "a version that appeared, or grew at the cost of another, within this time is a rollout",
+    "a version that appeared or replaced instances of another within this time counts as a rollout in progress",
 );
 static OVERDUE_AFTER: Threshold =
-    Threshold::seconds("overdue_after", 1800, "a mix that lasts longer is overdue");
+    Threshold::seconds("overdue_after", 1800, "how long a rollout may take before it is a warning");
 
 struct VersionMismatch;
 

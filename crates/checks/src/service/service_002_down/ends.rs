@@ -41,6 +41,11 @@ impl End<'_> {
         word(self.reason) == "server_left"
     }
 
+    /// Whether the server closed the connection as a slow consumer.
+    pub(super) fn is_slow_consumer(&self) -> bool {
+        word(self.reason) == "slow_consumer"
+    }
+
     /// The fact behind it. A server that leaves ends its connections without a word on each, so
     /// that its own farewell is all that was recorded.
     pub(super) fn fact(&self, server: &str) -> Fact {
@@ -130,32 +135,23 @@ fn word(reason: &str) -> &'static str {
 pub(super) fn clause(why: &[&'static str]) -> Option<&'static str> {
     let [only] = why else { return None };
     Some(match *only {
-        "client_closed" => "its clients closed their connections or ended",
+        "client_closed" => "its instances closed their connections or exited",
         "server_left" => "its server was stopped",
-        "stale" => "its clients stopped answering pings and were dropped",
-        "kicked" => "its clients were disconnected by an operator",
-        "credentials" => "its credentials expired or were taken away",
+        "stale" => "its instances stopped answering pings and were closed as stale connections",
+        "kicked" => "its instances were kicked by an operator",
+        "credentials" => "its credentials expired or were revoked",
         "limit" => "a limit of its account or server was exceeded",
-        "network" => "its connections broke",
-        "slow_consumer" => "its clients took messages too slowly and were dropped",
+        "network" => "its connections failed with network errors",
+        "slow_consumer" => "its instances were disconnected as slow consumers",
         _ => return None,
     })
 }
 
-/// The cause in a few words; empty if there are several, or none that is known.
-pub(super) fn short_clause(why: &[&'static str]) -> &'static str {
-    let [only] = why else { return "" };
-    match *only {
-        "client_closed" => "its clients closed or ended",
-        "server_left" => "its server was stopped",
-        "stale" => "its clients stopped answering",
-        "kicked" => "its clients were disconnected",
-        "credentials" => "its credentials expired or were revoked",
-        "limit" => "a limit was exceeded",
-        "network" => "its connections broke",
-        "slow_consumer" => "its clients were too slow",
-        _ => "",
-    }
+/// The reasons of these ends as the server spells them, each once.
+pub(super) fn reasons<'a>(ends: &[End<'a>]) -> Vec<&'a str> {
+    let reason = |end: &End<'a>| if end.is_with_server() { "Server Shutdown" } else { end.reason };
+    let all: BTreeSet<&str> = ends.iter().map(reason).filter(|reason| !reason.is_empty()).collect();
+    all.into_iter().collect()
 }
 
 #[cfg(test)]

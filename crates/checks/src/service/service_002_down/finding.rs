@@ -12,9 +12,9 @@ use smol_str::SmolStr;
 
 use super::ends::{self, End};
 use crate::evidence::{listed, searched};
-use crate::report::{Severity, rfc3339};
+use crate::report::{Severity, Subject, rfc3339};
 use crate::subjects::server;
-use crate::verdict::{Citation, Claim, Fact, FindingDraft, Phrase, Verb};
+use crate::verdict::{Citation, Claim, Command, Fact, FindingDraft, Phrase, Verb};
 
 /// Most instances listed; the rest is counted.
 const MAX_LISTED: usize = 50;
@@ -61,15 +61,15 @@ impl Outage<'_> {
 
     fn summary(&self) -> String {
         let had = match self.before.instances.len() {
-            0 => "instances before".to_owned(),
-            1 => "1 instance before".to_owned(),
-            count => format!("{count} instances before"),
+            0 => String::new(),
+            1 => " (previously 1 instance)".to_owned(),
+            count => format!(" (previously {count} instances)"),
         };
         let what = match self.zero.kind {
-            Absence::Silent => "its instances are connected but do not answer".to_owned(),
+            Absence::Silent => "the instances are connected but do not respond".to_owned(),
             Absence::CutOff => format!(
-                "unreachable together with {} (hung, killed or separated); it may still run on the \
-                 other side",
+                "the service is unreachable together with {}, and may still be running behind a \
+                 network partition",
                 if self.zero.cut_off_with.is_empty() {
                     "its server".to_owned()
                 } else {
@@ -77,11 +77,11 @@ impl Outage<'_> {
                 }
             ),
             Absence::Gone if self.zero.by_connections => {
-                "no server lists a connection of it any more".to_owned()
+                "no server lists a connection of the service any longer".to_owned()
             }
             Absence::Gone => match self.through() {
-                Some(server) => format!("no instance subscribes, asked through {server}"),
-                None => "no instance subscribes".to_owned(),
+                Some(server) => format!("requests through {server} get no responders"),
+                None => "requests get no responders".to_owned(),
             },
         };
         let doubt = if self.zero.servers_unknown && self.zero.kind == Absence::Gone {
@@ -94,46 +94,96 @@ impl Outage<'_> {
             .as_ref()
             .map_or_else(String::new, |heir| format!("; {heir} serves its subjects now"));
         let why = ends::clause(&self.why()).map_or_else(String::new, |why| format!("; {why}"));
-        format!("{what} ({had}){why}{doubt}{heir}")
+        format!("{what}{had}{why}{doubt}{heir}")
     }
 
     fn claim(&self) -> Claim {
-        let with = &self.zero.cut_off_with;
-        let (detail, step) = match self.zero.kind {
-            Absence::CutOff if with.is_empty() => (
-                Phrase::from("out of reach with its server"),
-                Phrase::from("find the server that ").subject().text(" was connected to"),
-            ),
-            Absence::CutOff => (
-                Phrase::from("out of reach with ").names(with),
-                Phrase::from("look at the machine of ").names(with).text(" and at its log"),
-            ),
-            Absence::Silent => (
-                Phrase::from("connected, but silent"),
-                Phrase::from("look at the log of an instance of ").subject(),
-            ),
-            Absence::Gone => (
-                ends::short_clause(&self.why()).into(),
-                Phrase::from("find out why the last instances of ")
-                    .subject()
-                    .text(" ended, and start them again"),
-            ),
-        };
-        let claim = Claim::new(Verb::BE, "down", step).detail(detail);
-        let claim = match (self.zero.kind, self.zero.by_connections, self.zero.servers_unknown) {
-            (Absence::Silent, ..) | (_, false, false) => claim.proven(self.proof()),
-            (_, true, _) => claim.concluded(self.proof()),
-            (_, _, true) => claim.in_part(self.proof()),
-        };
-        // A server that was stopped takes its connections with it.
         let ends = self.ends();
-        let mut stopped = ends.iter().filter(|end| end.is_with_server());
-        let stopped = stopped.find_map(|end| self.before.holders.get(end.server));
-        let cut_off = self.before.holders.values().find(|holder| with.contains(&holder.name));
-        match cut_off.or(stopped) {
-            Some(holder) => claim.explained_by("HINT_001", server(&holder.cluster, &holder.seat)),
-            None => claim,
-        }
+        let claim = match self.zero.kind {
+            Absence::CutOff => self.cut_off(),
+            Absence::Silent => {
+                let step = Phrase::from("check whether the instances of ")
+                    .subject()
+                    .text(" hang, and restart those that do not respond");
+                down(step, "instances connected but not responding".into())
+                    .run(Command::new("nats service ping {service}"))
+            }
+            Absence::Gone => {
+                let step = Phrase::from("find out why the instances of ")
+                    .subject()
+                    .text(" stopped, and start them again");
+                down(step, self.disconnected(&ends)).run(Command::new(
+                    "nats server report connections --account={account_id} --state=closed",
+                ))
+            }
+        };
+        let claim = match (self.zero.kind, self.zero.by_connections, self.zero.servers_unknown) {
+            (Absence::Silent, ..) => {
+                claim.proven("the instances are connected and did not respond to $SRV.PING")
+            }
+            (_, false, false) => claim.proven("two requests to $SRV.PING got no responders"),
+            (_, true, _) => {
+                claim.concluded("no server lists a connection of the service any longer")
+            }
+            (_, _, true) => claim.in_part(
+                "the servers of the instances are not known, so the service may still be running \
+                 behind a network partition",
+            ),
+        };
+        self.explained(claim, &ends)
+    }
+
+    fn cut_off(&self) -> Claim {
+        let with = &self.zero.cut_off_with;
+        let named = |words: &str| match with.as_slice() {
+            [] => Phrase::from(words).text("the server of the instances"),
+            names => Phrase::from(words).names(names),
+        };
+        let step = named("restore the connection to ")
+            .text(", or start instances of ")
+            .subject()
+            .text(" on another server");
+        let command = if self.before.leafs.iter().any(|(_, leaf)| with.contains(leaf)) {
+            Command::new("nats server report leafnodes")
+        } else {
+            Command::new("nats server list")
+        };
+        down(step, named("unreachable together with "))
+            .run(command)
+            .afterwards(named("to find the cause, read the log of "))
+    }
+
+    /// How the instances went, with the reasons that the servers give.
+    fn disconnected(&self, ends: &[End<'_>]) -> Phrase {
+        let reasons = ends::reasons(ends);
+        let who = match self.before.instances.len() {
+            _ if reasons.is_empty() && self.zero.by_connections => {
+                return "no instance connected".into();
+            }
+            _ if reasons.is_empty() => return "no responders".into(),
+            1 => "the only instance".to_owned(),
+            all if ends.len() >= all.min(MAX_LISTED) => "all instances".to_owned(),
+            all => format!("no instance left, at least {} of {all}", ends.len()),
+        };
+        Phrase::from(format!("{who} disconnected (")).names(&reasons).text(")")
+    }
+
+    /// A server or leaf node that is lost takes its connections with it, and a server drops slow consumers.
+    fn explained(&self, claim: Claim, ends: &[End<'_>]) -> Claim {
+        let (with, holders) = (&self.zero.cut_off_with, &self.before.holders);
+        let holder_of = |end: &End<'_>| holders.get(end.server);
+        let seat = |holder: &Holder| server(&holder.cluster, &holder.seat);
+        let stopped = || ends.iter().filter(|end| end.is_with_server()).filter_map(holder_of);
+        let lost = holders.values().filter(|holder| with.contains(&holder.name)).chain(stopped());
+        let leafs = with.iter().chain(stopped().map(|holder| &holder.name));
+        let dropped = ends.iter().filter(|end| end.is_slow_consumer()).filter_map(holder_of);
+        claim
+            .explained_by_any("HINT_001", lost.map(seat))
+            .explained_by_any(
+                "HINT_013",
+                leafs.map(|leaf| Subject::LeafNode { leaf: leaf.clone() }),
+            )
+            .explained_by_any("SERVER_004", dropped.map(seat))
     }
 
     fn last_instances(&self) -> Vec<Value> {
@@ -234,6 +284,11 @@ impl Outage<'_> {
         let facts: Vec<Fact> = answers.chain(listed).chain(ended).collect();
         if facts.is_empty() { searched(&self.status.key.0, self.facts) } else { facts }
     }
+}
+
+fn down(step: Phrase, detail: Phrase) -> Claim {
+    let cause = Phrase::from("to find the cause, read the application log of ").subject();
+    Claim::new(Verb::BE, "down", step).detail(detail).afterwards(cause)
 }
 
 /// Errors per request, rounded to four decimals.

@@ -1,9 +1,10 @@
-//! `SERVICE_002`: a service that had instances has none.
+//! `SERVICE_002`: a service is down.
 
 mod ends;
 mod finding;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::View;
@@ -21,12 +22,12 @@ use crate::report::Severity;
 use crate::services::{ServiceView, reason, services, views};
 use crate::settings::Threshold;
 use crate::subjects::PRESENCE;
-use crate::verdict::{Judging, millis_between};
+use crate::verdict::{Judging, Reading, millis_between};
 
 pub(super) static CHECK: Check = Check {
     code: "SERVICE_002",
     slug: "service-down",
-    title: "a service that had instances has none",
+    title: "a service is down",
     severity: Severity::Critical,
     category: "Health",
     subject: "service",
@@ -44,6 +45,9 @@ static SETTLE_AFTER: Threshold = Threshold::seconds(
 );
 static LONG_GONE: Threshold =
     Threshold::seconds("long_gone", 86_400, "an outage that lasts longer is reported as info");
+
+/// What the curve of a finding shows.
+const AVAILABLE: &str = "available instances";
 
 struct ServiceDown;
 
@@ -79,22 +83,29 @@ impl Follow for ServiceDown {
 }
 
 fn judge_service(view: &ServiceView<'_>, state: &State, out: &mut Judging<'_>) {
-    let subject = view.subject();
+    let subject = Arc::new(view.subject());
     if let Some(retired) = view.retired(out) {
         out.ended(subject.clone(), format!("retired: {}", retired.service.reason));
-        return out.exception("retired", subject, retired.service.reason.clone());
+        return out.exception("retired", view.subject(), retired.service.reason.clone());
     }
     let zero = match &view.status.presence {
-        Presence::Answers | Presence::Listed => return out.ok(subject, []),
+        Presence::Answers | Presence::Listed => {
+            let instances = view.instances().map_or(0, |service| service.instances.len());
+            if instances > 0 {
+                out.measure(&subject, Reading::count(AVAILABLE, instances as u64));
+            }
+            return out.ok(subject, []);
+        }
         Presence::Unknown(doubt) => {
             let (reason, hides) = reason(doubt);
             return out.unknown(subject, reason, hides);
         }
         Presence::NoInstances(zero) => zero,
     };
+    out.measure(&subject, Reading::count(AVAILABLE, 0));
     if let Some(pattern) = view.may_be_zero(out).filter(|_| zero.kind == Absence::Gone) {
         out.ok(subject.clone(), []);
-        return out.exception("may_be_zero", subject, pattern.reason.clone());
+        return out.exception("may_be_zero", view.subject(), pattern.reason.clone());
     }
     let Some(before) = &view.status.before else { return };
     let outage = Outage {
@@ -109,7 +120,7 @@ fn judge_service(view: &ServiceView<'_>, state: &State, out: &mut Judging<'_>) {
         gone_ms: before.time.map_or(0, |time| millis_between(time, out.context.time)),
     };
     if !outage.tells_ends() {
-        out.unseen("why_it_went", subject.clone());
+        out.unseen("why_it_went", view.subject());
     }
     out.finding(subject, outage.draft(out.settings.millis(&LONG_GONE)));
 }

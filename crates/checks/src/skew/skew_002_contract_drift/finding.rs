@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::contract::{Announced, Contracts, Difference, Kind};
 use crate::report::Severity;
 use crate::services::server_name;
-use crate::verdict::{Citation, Claim, Fact, FindingDraft, Phrase, Verb, entry};
+use crate::verdict::{Citation, Claim, Command, Fact, FindingDraft, Phrase, Verb, entry};
 
 /// Most differences, and most instances of each side, that are listed; the rest is counted.
 const MAX_LISTED: usize = 50;
@@ -53,17 +53,45 @@ fn claim(contracts: &Contracts<'_>, differences: &[Difference<'_>], stage: &str)
     let kinds: BTreeSet<Kind> = differences.iter().map(|difference| difference.kind).collect();
     let what = match kinds.first() {
         Some(Kind::QueueGroup) => "instances in different queue groups",
-        Some(Kind::Subject) => "instances on different subjects",
+        Some(Kind::Subject) => "instances with different endpoint subjects",
         Some(Kind::Endpoint) => "instances with different endpoints",
-        Some(Kind::MetadataKeys) | None => "instances with different metadata",
+        Some(Kind::MetadataKeys) | None => "instances with different metadata keys",
     };
     let step = if stage == "starting" {
-        Phrase::from("record once more when all instances of ").subject().text(" have started")
+        Phrase::from("record again once all instances of ").subject().text(" have started")
     } else {
-        Phrase::from("compare the builds and settings of the instances of ").subject()
+        Phrase::from("compare the build and configuration of the instances of ")
+            .subject()
+            .text(", and replace those that differ")
     };
     Claim::new(Verb::HAVE, what, step)
+        .run(Command::new("nats service list {service} --json"))
+        .detail(differences.first().map(detail).unwrap_or_default())
+        .afterwards(Phrase::from("to find the cause, check the deployments of ").subject())
         .in_part_if_silent(contracts.silent.len() + contracts.without_info.len())
+}
+
+/// The worst difference in a few words.
+fn detail(difference: &Difference<'_>) -> Phrase {
+    let endpoint = difference.endpoint.map(|name| Phrase::from("endpoint ").name(name));
+    let sides: Vec<String> = difference.sides.keys().map(Announced::words).collect();
+    match (difference.kind, endpoint) {
+        (Kind::QueueGroup, _) => Phrase::from("requests to ")
+            .name(difference.subject.unwrap_or_default())
+            .text(&format!(" served {} (groups ", times(difference.times_served().unwrap_or(0))))
+            .names(&sides)
+            .text(")"),
+        (Kind::Subject, Some(endpoint)) => endpoint.text(" on ").names(&sides),
+        (Kind::Endpoint, Some(endpoint)) => endpoint.text(&format!(" on {}", share(difference))),
+        (_, Some(endpoint)) => endpoint,
+        (_, None) => Phrase::from("version ").name(difference.version),
+    }
+}
+
+/// How many instances have an endpoint: `1 of 3 instances`.
+fn share(difference: &Difference<'_>) -> String {
+    let count = |there| difference.sides.get(&Announced::There(there)).map_or(0, Vec::len);
+    format!("{} of {} instances", count(true), count(true) + count(false))
 }
 
 /// What helps to find an instance that differs from the majority.
@@ -111,11 +139,11 @@ fn summary(
         parts.push(format!("{} more differences", differences.len() - MAX_SUMMARIZED));
     }
     if stage == "starting" {
-        parts.push("those without it have just started".to_owned());
+        parts.push("the instances without the endpoint have just started".to_owned());
     }
     match contracts.silent.len() + contracts.without_info.len() {
         0 => {}
-        count => parts.push(format!("{count} gave no INFO")),
+        count => parts.push(format!("{count} did not respond to $SRV.INFO")),
     }
     parts.join("; ")
 }
@@ -125,25 +153,29 @@ fn words(difference: &Difference<'_>) -> String {
     let mut sides: Vec<_> = difference.sides.iter().collect();
     sides.order_by(|a, b| b.1.len().cmp(&a.1.len()).then_with(|| a.0.cmp(b.0)));
     let sides: Vec<String> =
-        sides.iter().map(|(side, ids)| format!("{} × {}", ids.len(), side.words())).collect();
+        sides.iter().map(|(side, ids)| format!("{} with {}", ids.len(), side.words())).collect();
     let (sides, version) = (sides.join(", "), difference.version);
     let name = difference.endpoint.unwrap_or_default();
     let place = difference.subject.unwrap_or_default();
     match difference.kind {
         Kind::QueueGroup => format!(
-            "at {version} the queue groups on {place} are {sides}, so each request is served {}",
+            "instances of {version} use different queue groups on {place} ({sides}), so each request is served {}",
             times(difference.times_served().unwrap_or(0))
         ),
-        Kind::Subject => format!("at {version} endpoint {name} is on {sides}"),
+        Kind::Subject => {
+            format!("instances of {version} use different subjects for endpoint {name} ({sides})")
+        }
         Kind::Endpoint => {
-            let count = |there| difference.sides.get(&Announced::There(there)).map_or(0, Vec::len);
-            let (with, without) = (count(true), count(false));
-            format!("at {version} {with} of {} announce endpoint {name} on {place}", with + without)
+            format!("endpoint {name} on {place} exists on {} of {version}", share(difference))
         }
         Kind::MetadataKeys if difference.endpoint.is_some() => {
-            format!("at {version} metadata of endpoint {name} has the keys {sides}")
+            format!(
+                "instances of {version} have different metadata keys on endpoint {name} ({sides})"
+            )
         }
-        Kind::MetadataKeys => format!("at {version} metadata has the keys {sides}"),
+        Kind::MetadataKeys => {
+            format!("instances of {version} have different metadata keys ({sides})")
+        }
     }
 }
 

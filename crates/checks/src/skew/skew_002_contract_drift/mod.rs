@@ -1,4 +1,4 @@
-//! `SKEW_002`: instances of one service at one version announce different contracts.
+//! `SKEW_002`: instances of one service version differ in endpoints, queue groups or metadata.
 
 mod contract;
 mod finding;
@@ -21,7 +21,7 @@ use crate::verdict::{EpochContext, Judging, Reason, millis_between};
 pub(super) static CHECK: Check = Check {
     code: "SKEW_002",
     slug: "service-contract-drift",
-    title: "instances of one service at one version announce different contracts",
+    title: "instances of one service version differ in endpoints, queue groups or metadata",
     severity: Severity::Warning,
     category: "Consistency",
     subject: "service",
@@ -45,7 +45,7 @@ pub(super) static CHECK: Check = Check {
 static GRACE: Threshold = Threshold::seconds(
     "grace",
     60,
-    "an instance that started within this time may not have announced all its endpoints yet",
+    "an instance that started within this time may not have added all its endpoints yet",
 );
 
 struct ContractDrift;

@@ -8,9 +8,9 @@ use serde_json::{Map, Value, json};
 use smol_str::SmolStr;
 
 use super::ledger::{Exposure, Member, Pair, Totals, versions};
-use crate::disagreement;
 use crate::report::Severity;
-use crate::verdict::{Claim, Fact, FindingDraft, Phrase, Verb};
+use crate::services::spread;
+use crate::verdict::{Claim, Command, Fact, FindingDraft, Phrase, Verb};
 
 /// Most versions listed; the rest is counted.
 const MAX_LISTED: usize = 20;
@@ -26,6 +26,8 @@ pub(super) struct Terms {
     pub(super) errors: bool,
     /// Whether members hold connections.
     pub(super) connections: bool,
+    /// The command that lists the members.
+    command: &'static str,
 }
 
 /// A service and its instances.
@@ -34,6 +36,7 @@ pub(super) const SERVICE: Terms = Terms {
     counts: ["requests", "errors"],
     errors: true,
     connections: false,
+    command: "nats service stats {service}",
 };
 
 /// A cluster and its servers.
@@ -42,6 +45,7 @@ pub(super) const CLUSTER: Terms = Terms {
     counts: ["in_msgs", "out_msgs"],
     errors: false,
     connections: true,
+    command: "nats server list",
 };
 
 /// The finding of an open window, without the members it concerns.
@@ -53,23 +57,19 @@ pub(super) fn draft(
 ) -> FindingDraft {
     let mut now: Vec<&str> = versions(members).into_iter().collect();
     now.order_by(|a, b| version::order(a, b));
-    let beside: Vec<String> = now
-        .iter()
-        .take(MAX_LISTED)
-        .map(|version| {
-            let count = members.iter().filter(|member| member.version == **version).count();
-            let noun = terms.member[usize::from(count != 1)];
-            format!("{count} {noun} on {version}")
-        })
-        .collect();
+    let count = |version: &str| members.iter().filter(|member| member.version == version).count();
+    let sides: Vec<_> =
+        now.iter().take(MAX_LISTED).map(|version| (*version, count(version))).collect();
+    let sides = spread(&sides, terms.member, "on");
+    let step = Phrase::from("compare the traffic and errors of each version of ").subject();
+    let claim = Claim::new(Verb::RUN, Phrase::default().names(&now).text(" side by side"), step)
+        .run(Command::new(terms.command))
+        .together("several versions side by side")
+        .detail(Phrase::default().sentence(&sides));
     FindingDraft {
         severity: Severity::Info,
-        claim: Claim::new(
-            Verb::RUN,
-            disagreement::beside(&now),
-            Phrase::from("see what each version of ").subject().text(" served meanwhile"),
-        ),
-        summary: format!("{} at the same time", beside.join(", ")),
+        claim,
+        summary: format!("{sides} ran at the same time"),
         key_fields: BTreeMap::from([(
             "versions",
             json!(now.into_iter().take(MAX_LISTED).collect::<Vec<_>>()),

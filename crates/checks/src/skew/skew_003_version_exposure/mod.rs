@@ -1,4 +1,4 @@
-//! `SKEW_003`: the ledger of every window in which two versions coexisted.
+//! `SKEW_003`: periods in which a cluster or service ran several versions side by side.
 
 mod details;
 mod ledger;
@@ -31,7 +31,7 @@ const MEMBERSHIP: &[Endpoint] = &[Endpoint::ROUTEZ, Endpoint::VARZ];
 pub(super) static CHECK: Check = Check {
     code: "SKEW_003",
     slug: "version-exposure",
-    title: "ledger of the windows in which two versions of a cluster or service coexisted",
+    title: "periods in which a cluster or service ran several versions side by side",
     severity: Severity::Info,
     category: "Consistency",
     subject: "cluster, service",

@@ -11,8 +11,9 @@ use serde_json::{Value, json};
 use smol_str::SmolStr;
 
 use super::{EXPIRING_WITHIN, URGENT_WITHIN};
+use crate::kit::valid_until;
 use crate::report::{Severity, rfc3339};
-use crate::verdict::{Citation, Claim, Fact, FindingDraft, Judging, Phrase, Verb};
+use crate::verdict::{Citation, Claim, Command, Fact, FindingDraft, Judging, Phrase, Verb};
 
 /// Most connections listed.
 const LISTED: usize = 50;
@@ -49,7 +50,7 @@ pub(super) fn draft(
         soon.iter().flat_map(|(_, held, _)| &held.services).collect();
     Some(FindingDraft {
         severity: if stage == "expiring" { Severity::Info } else { Severity::Warning },
-        claim: claim(stage, left(at)),
+        claim: claim(at, left(at)),
         summary: summary(stage, at, left(at), soon.len(), &services),
         key_fields: BTreeMap::from([("stage", stage.into())]),
         details: json!({
@@ -68,13 +69,23 @@ pub(super) fn draft(
     })
 }
 
-fn claim(stage: &str, left_ms: i64) -> Claim {
-    let renew = Phrase::from("renew the credentials of ").subject().text(" and reload its clients");
-    if stage == "expired" {
-        return Claim::new(Verb::HAVE, "expired credentials", renew);
-    }
-    Claim::new(Verb::HAVE, "credentials that expire soon", renew)
-        .detail(format!("in {}", span(left_ms)))
+fn claim(end: Timestamp, left_ms: i64) -> Claim {
+    let renew = Phrase::from("issue new credentials for ")
+        .subject()
+        .text(", and reconnect the clients with the new file");
+    let (what, left) = match left_ms {
+        ..=0 => ("expired credentials", String::new()),
+        _ => ("expiring credentials", format!(" ({} left)", span(left_ms))),
+    };
+    let cause = Phrase::from("to find the cause, check why the credentials of ")
+        .subject()
+        .text(" were not renewed");
+    Claim::new(Verb::HAVE, what, renew)
+        .run(Command::new(
+            "nats server report connections --account={account_id} --username={user_id}",
+        ))
+        .detail(format!("{}{left}", valid_until(end)))
+        .afterwards(cause)
 }
 
 fn summary(

@@ -120,7 +120,8 @@ fn refused(account: &Seen<'_, AccountDetail>, at: &Judging<'_>) -> Vec<Fact> {
 fn beyond(refused: Vec<Fact>) -> Bad {
     let rejected = words::count(refused.len(), "connection", "connections");
     let claim = claim("at its connection limit", "max_connections")
-        .detail(format!("{rejected} rejected ({REFUSED})"));
+        .detail(format!("{rejected} rejected ({REFUSED})"))
+        .afterwards("to find the cause, search the server logs for \"maximum account active connections exceeded\"");
     let summary = format!("servers recently rejected {rejected} with {REFUSED}");
     Bad::new(Severity::Critical, claim, summary).kind("refused").columns(Vec::new()).facts(refused)
 }
@@ -141,9 +142,7 @@ fn claim(what: &str, setting: &str) -> Claim {
     let step = Phrase::from("check who holds the connections of ")
         .subject()
         .text(", and close those that are not needed");
-    let cause = Phrase::from("to find the cause, check which clients connected to ")
-        .subject()
-        .text(", and search the server logs for \"maximum account active connections exceeded\"");
+    let cause = Phrase::from("to find the cause, check which clients connected to ").subject();
     Claim::new(Verb::BE, what, step)
         .run(Command::new("nats server report connections --account={account_id}"))
         .then(format!(

@@ -82,7 +82,8 @@ fn bad(account: &Seen<'_, AccountDetail>, inactive: &Inactive) -> Option<Bad> {
         1 => "an inactive import".to_owned(),
         many => format!("{many} inactive imports"),
     };
-    let import = Phrase::default().name(&first.subject).text(" from account ").name(&exporter);
+    let among = if inactive.len() > 1 { "including " } else { "" };
+    let import = Phrase::from(among).name(&first.subject).text(" from account ").name(&exporter);
     let history = Phrase::from("to find the cause, check what changed in the JWTs of ")
         .subject()
         .text(" and account ")

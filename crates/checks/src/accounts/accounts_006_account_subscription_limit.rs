@@ -176,7 +176,7 @@ fn bad(busy: &[&Busy]) -> Option<Bad> {
         .then("if all of them are needed, raise the subscription limit in the account JWT or the user JWT")
         .detail(Phrase::from(format!("{used} for ")).sentence(&client(first)))
         .contributors("Clients with the most subscriptions", parts)
-        .afterwards("to find the cause, search the server logs for \"maximum subscriptions exceeded\"");
+        .afterwards(Phrase::from("to find the cause, check what ").sentence(&client(first)).text(" subscribed to"));
     let summary = format!(
         "{} at or near the subscription limit, with up to {used}; the server rejects further \
          subscriptions and keeps the connection open",

@@ -54,6 +54,9 @@ impl UserCheck for ExcessiveUserConnections {
             let parts = programs.iter().map(|((name, ip), count)| (client(name, ip), **count));
             Claim::new(Verb::HAVE, all.as_str(), step)
                 .run(Command::new("nats server report connections --account={account_id}"))
+                .afterwards(
+                    Phrase::from("to find the cause, check which clients connected as ").subject(),
+                )
                 .together("a high number of connections")
                 .contributors("Clients with the most connections", parts)
         };

@@ -161,6 +161,17 @@ fn show_names(report: &mut SystemReport, names: &BTreeMap<SmolStr, SmolStr>) {
 }
 
 pub(super) fn show_name(subject: &mut Subject, names: &BTreeMap<SmolStr, SmolStr>) {
+    rename(subject, |id| names.get(id).cloned());
+}
+
+/// A subject as checks know it, with ids in place of the names of its account and user.
+pub(super) fn by_ids(subject: &Subject) -> Subject {
+    let mut subject = subject.clone();
+    rename(&mut subject, |id| Some(id.clone()));
+    subject
+}
+
+fn rename(subject: &mut Subject, name_of: impl Fn(&SmolStr) -> Option<SmolStr>) {
     let names_with_ids: &mut [(&mut SmolStr, &SmolStr)] = match subject {
         Subject::Service { account, account_id, .. }
         | Subject::Account { account, account_id }
@@ -172,8 +183,8 @@ pub(super) fn show_name(subject: &mut Subject, names: &BTreeMap<SmolStr, SmolStr
         _ => &mut [],
     };
     for (shown, id) in names_with_ids {
-        if let Some(name) = names.get(*id) {
-            shown.clone_from(name);
+        if let Some(name) = name_of(id) {
+            **shown = name;
         }
     }
 }

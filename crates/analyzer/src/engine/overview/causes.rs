@@ -4,18 +4,19 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_model::order::IntoMap as _;
 
+use crate::engine::report::by_ids;
 use crate::registry::Rules;
 use crate::report::{Finding, Subject};
 
-/// Positions of findings, by check and subject.
-type Places<'a> = BTreeMap<(&'a str, &'a Subject), Vec<usize>>;
+/// Positions of findings, by check and subject. Claims know accounts by their ids, and findings show their names.
+type Places<'a> = BTreeMap<(&'a str, Subject), Vec<usize>>;
 
 /// Sets `explained_by` where the claim of a finding names its cause, and `told_by` where another
 /// check already reports the same.
 pub(super) fn link(findings: &mut [Finding]) {
     let mut places = Places::new();
     for (at, finding) in findings.iter().enumerate() {
-        places.entry((finding.code, &finding.subject)).or_default().push(at);
+        places.entry((finding.code, by_ids(&finding.subject))).or_default().push(at);
     }
     let told_by: BTreeMap<&str, &[&str]> =
         Rules::default().checks().iter().map(|check| (check.code, check.told_by())).into_map();
@@ -71,7 +72,7 @@ fn at_that_time(
     finding: &Finding,
     of: (&str, &Subject),
 ) -> Option<usize> {
-    let candidates = places.get(&of)?.iter().map(|at| (*at, &findings[*at]));
+    let candidates = places.get(&(of.0, by_ids(of.1)))?.iter().map(|at| (*at, &findings[*at]));
     let overlapping =
         candidates.filter(|(_, other)| other.id != finding.id && overlap(finding, other));
     overlapping.max_by_key(|(_, other)| other.opened.moment.epoch).map(|(at, _)| at)

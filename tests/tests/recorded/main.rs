@@ -9,6 +9,7 @@
 mod accepted;
 mod all_clear;
 mod blindness;
+mod causes;
 mod changes;
 mod check_smoke;
 mod cli_commands;

@@ -13,6 +13,7 @@ mod faults;
 mod hostile_names;
 mod logins;
 mod mistakes;
+mod nats_commands;
 mod recorder;
 mod scale;
 mod secrets;

@@ -1,7 +1,6 @@
 //! Verdicts and advice, tried against real servers and the real `nats` tool.
 
 mod account_limits;
-mod commands;
 mod connections;
 mod expiry;
 mod old_servers;
@@ -49,7 +48,7 @@ fn told(judged: &Judged, code: &str, subject: &str) -> String {
 }
 
 /// Runs the `nats` tool against a URL, in a folder and without the settings of the user.
-fn nats(url: &str, folder: &Path, arguments: &[&str]) -> Output {
+pub(crate) fn nats(url: &str, folder: &Path, arguments: &[&str]) -> Output {
     let mut command = Command::new(nats_binary().unwrap());
     command.env_clear().env("HOME", folder).env("XDG_CONFIG_HOME", folder).current_dir(folder);
     command.args(["--server", url, "--timeout", "30s"]).args(arguments);

@@ -21,9 +21,9 @@ use smol_str::SmolStr;
 use crate::check::{Check, Follow, Scan};
 use crate::kit::{
     AccountClients, Bad, Client, ClientLists, Hidden, Judged, Level, Open, Outcome,
-    account_details, account_names, report,
+    account_details, account_names, client_named, report,
 };
-use crate::report::{Sentence, Severity};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::subjects;
 use crate::verdict::{Claim, Command, Fact, Judging, Phrase, Reading, Verb};
@@ -155,13 +155,7 @@ fn level(client: &Client<'_>, of_account: i64) -> Result<Option<Level>, Hidden> 
 
 fn bad(busy: &[&Busy]) -> Option<Bad> {
     let first = busy.first()?;
-    let client = |one: &Busy| {
-        let named = match &*one.name {
-            "" => Sentence::from("an unnamed client"),
-            name => Sentence::from("client ").name(name),
-        };
-        named.text(" on ").name(&one.server)
-    };
+    let client = |one: &Busy| client_named(&one.name).text(" on ").name(&one.server);
     let step = Phrase::from("check ")
         .sentence(&client(first))
         .text(" for leaked subscriptions, or use wildcards to subscribe to fewer subjects");

@@ -10,9 +10,9 @@ use nats_hindsight_model::rows::tables::{Server, server};
 use crate::check::Check;
 use crate::kit::{
     Bad, Entries, Judged, Level, Measured, ON_CLIENTS, Outcome, Programs, RowCheck, Seen,
-    scan_processes,
+    client_named, scan_processes,
 };
-use crate::report::{Sentence, Severity, Subject};
+use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 use crate::words;
@@ -119,11 +119,7 @@ fn claim(
     against: &str,
     others: usize,
 ) -> Claim {
-    let named = |name: &str| match name {
-        "" => Sentence::from("an unnamed client"),
-        name => Sentence::from("client ").name(name),
-    };
-    let client = named(programs.names().first().copied().unwrap_or_default());
+    let client = client_named(programs.names().first().copied().unwrap_or_default());
     let what = Phrase::from(format!("{} pending for ", words::bytes(most))).sentence(&client);
     let others = match others {
         0 => String::new(),
@@ -137,7 +133,7 @@ fn claim(
     let inspect = Command::new("nats server request connections --name={server} --subscriptions");
     let parts = programs
         .worst()
-        .map(|(name, (pending, cid))| (named(name).text(&format!(" (cid {cid})")), pending));
+        .map(|(name, (pending, cid))| (client_named(name).text(&format!(" (cid {cid})")), pending));
     let cause = Phrase::from("to find the cause, read the log of ")
         .sentence(&client)
         .text(", and search the log of ")

@@ -74,7 +74,7 @@ pub(crate) use member::SILENT_AFTER;
 pub(crate) use meta::{MetaMember, ON_META_GROUPS};
 pub(crate) use outcome::{Bad, Judged, Outcome, report};
 pub(crate) use process::scan_processes;
-pub(crate) use programs::{Measured, Programs};
+pub(crate) use programs::{Measured, Programs, client_named};
 pub(crate) use quorum::{Lead, explained, lost_quorum, quorum, silence, silent_member};
 pub(crate) use routes::{Mesh, ON_ROUTES, Pair, RouteCheck, scan_routes};
 pub(crate) use rows::{scan, scan_both};

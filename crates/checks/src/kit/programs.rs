@@ -11,6 +11,7 @@ use smol_str::SmolStr;
 
 use super::clients::Connections;
 use super::{Bad, Client, Hidden};
+use crate::report::Sentence;
 use crate::settings::Threshold;
 use crate::verdict::{Fact, Judging};
 
@@ -79,6 +80,11 @@ impl<'a, C: Connections, V: Ord + Copy> Measured<'a, C, V> {
             });
         Programs(programs.collect())
     }
+}
+
+/// `client billing`, or `an unnamed client`.
+pub(crate) fn client_named(name: &str) -> Sentence {
+    if name.is_empty() { "an unnamed client".into() } else { Sentence::from("client ").name(name) }
 }
 
 /// A part of the clients. It is shown as `6 of 20`.

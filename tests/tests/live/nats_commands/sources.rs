@@ -66,7 +66,7 @@ pub(super) fn report_of(folder: &Path) -> Report {
 /// The commands of all findings, and those in backticks in steps and suspicions.
 pub(super) fn in_findings() -> Vec<Found> {
     let recorded = scenarios().into_iter().map(|name| workspace_root().join("fixtures").join(name));
-    let gathered = bundles::scenarios().into_iter().flat_map(|one| bundles::folders(&one).pop());
+    let gathered = bundles::scenarios().into_iter().filter_map(|one| bundles::folders(&one).pop());
     let folders: Vec<PathBuf> = recorded.chain(gathered).collect();
     let of_fixtures = on_all_cores(&folders, |folder| in_report(&report_of(folder)));
     let of_cases =
@@ -112,8 +112,9 @@ pub(super) fn in_pages() -> Vec<Found> {
         for section in check.page.split("\n## ") {
             let mut found = in_markdown(check.code, section);
             if section.starts_with("What to do") {
-                found.iter_mut().for_each(|one| one.role = Role::Advised);
-                found.iter_mut().take(1).for_each(|first| first.role = Role::Reads);
+                for (at, one) in found.iter_mut().enumerate() {
+                    one.role = if at == 0 { Role::Reads } else { Role::Advised };
+                }
             }
             all.extend(found);
         }

@@ -63,7 +63,7 @@ pub(crate) use consumer::{ON_CONSUMERS, SECOND_LOOK, consumer_clock, idle_ms, is
 pub(crate) use counter::{Counter, HOUR_MS, PER_HOUR, Trouble};
 pub(crate) use ended::Ended;
 pub(crate) use entries::{Entity, Entries, Seen, ToldRow};
-pub(crate) use expiry::{CRITICAL_WITHIN, EXPIRING_WITHIN, URGENT_WITHIN, urgency};
+pub(crate) use expiry::{CRITICAL_WITHIN, EXPIRING_WITHIN, URGENT_WITHIN, urgency, valid_until};
 pub(crate) use gateway::ON_GATEWAYS;
 pub(crate) use group::{Grouped, Silent};
 pub(crate) use hidden::Hidden;
@@ -76,7 +76,7 @@ pub(crate) use member::SILENT_AFTER;
 pub(crate) use meta::{MetaMember, ON_META_GROUPS};
 pub(crate) use outcome::{Bad, Judged, Outcome, report};
 pub(crate) use process::scan_processes;
-pub(crate) use programs::{Measured, Programs};
+pub(crate) use programs::{Measured, Programs, client_named};
 pub(crate) use quorum::{Lead, explained, lost_quorum, quorum, silence, silent_member};
 pub(crate) use routes::{Mesh, ON_ROUTES, Pair, RouteCheck, scan_routes};
 pub(crate) use rows::{scan, scan_both};

@@ -11,6 +11,7 @@ use smol_str::SmolStr;
 
 use super::clients::Connections;
 use super::{Bad, Client, Hidden};
+use crate::report::Sentence;
 use crate::settings::Threshold;
 use crate::verdict::{Fact, Judging};
 
@@ -79,6 +80,11 @@ impl<'a, C: Connections, V: Ord + Copy> Measured<'a, C, V> {
             });
         Programs(programs.collect())
     }
+}
+
+/// `client billing`, or `an unnamed client`.
+pub(crate) fn client_named(name: &str) -> Sentence {
+    if name.is_empty() { "an unnamed client".into() } else { Sentence::from("client ").name(name) }
 }
 
 /// A part of the clients. It is shown as `6 of 20`.
@@ -161,6 +167,11 @@ impl<V: Copy> Programs<V> {
     /// Their names in alphabetical order, each once.
     pub(crate) fn distinct_names(&self) -> Vec<&str> {
         self.0.iter().map(Program::name).collect::<BTreeSet<_>>().into_iter().collect()
+    }
+
+    /// Their names in their order, each with its worst value.
+    pub(crate) fn worst(&self) -> impl Iterator<Item = (&str, V)> {
+        self.0.iter().map(|program| (program.name(), program.worst))
     }
 
     /// Their accounts.

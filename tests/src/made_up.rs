@@ -100,6 +100,7 @@ impl Stretch<'_> {
         let rename = |id: &String| format!("{copy:04}{id}");
         Event {
             root: rename(&event.root),
+            causes: event.causes,
             rows: event.rows.iter().map(|row| row.iter().map(rename).collect()).collect(),
             lines: event.lines.iter().map(|line| self.line(line.clone(), copy)).collect(),
         }

@@ -106,7 +106,7 @@ fn run(cli: Cli) -> Result<ExitCode, CliError> {
         Command::Cut(args) => cut::run(&args, loader.rules()),
         Command::Export(args) => export::run(&args, loader),
         Command::Query { arguments } => query::run(arguments, cli.own_checks),
-        Command::Test(args) => test::run(&args, &loader, cli.own_checks.as_deref()),
+        Command::Test(args) => test::run(&args, loader, cli.own_checks.as_deref()),
         Command::Checks(args) => checks::list(&args, loader.rules()),
         Command::Explain(args) => checks::explain(&args, loader.rules()),
         Command::Completions { shell } => completions::write(shell, loader.rules(), Cli::command()),

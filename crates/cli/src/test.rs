@@ -13,7 +13,7 @@ use nats_hindsight_cases::recording;
 use nats_hindsight_cases::workers::on_all_cores;
 use nats_hindsight_files::Inputs;
 use nats_hindsight_render::junit::xml;
-use nats_hindsight_settings::Loader;
+use nats_hindsight_settings::{Loader, own};
 
 use crate::error::{CliError, print_message};
 use crate::output::{Format, print_plain};
@@ -22,6 +22,7 @@ use crate::{compare, interrupt, results};
 const EXAMPLES: &str = "\
 Examples:
   hindsight test cases                                   # cases/SERVER_002/fires_after_an_upgrade.toml, …
+  hindsight test checks.d                                # your own checks, with their cases beside them
   hindsight test cases --accept                          # write what the checks say into the cases
   hindsight test --compare ./hindsight-before fixtures          # findings of another build
   hindsight test --compare reports fixtures --format markdown   # its reports: reports/healthy.json, …
@@ -65,7 +66,7 @@ type Ran<'a> = (&'a Case, Vec<Wrong>);
 
 pub(crate) fn run(
     args: &TestArgs,
-    loader: &Loader,
+    mut loader: Loader,
     own_checks: Option<&Path>,
 ) -> Result<ExitCode, CliError> {
     if let Some(other) = &args.compare {
@@ -73,6 +74,7 @@ pub(crate) fn run(
     }
     let mut cases = Vec::new();
     for folder in &args.folders {
+        load_checks_of_cases(folder, &mut loader)?;
         let note = &mut |text: &str| print_message("note", text);
         let found = cases::find_noting(folder, loader.rules(), note).map_err(|error| {
             CliError::Usage(format!("cannot read cases in {}: {error}", folder.display()))
@@ -112,6 +114,24 @@ pub(crate) fn run(
     let (all, passed) = (cases.len(), cases.len() - failed);
     print_message("cases", &format!("{passed} of {all} passed, {failed} failed"));
     Ok(ExitCode::from(u8::from(failed > 0)))
+}
+
+/// Loads the checks that lie beside the folders of cases whose check is not known yet.
+fn load_checks_of_cases(folder: &Path, loader: &mut Loader) -> Result<(), CliError> {
+    // The caller finds the cases again with all rules, and reports what is wrong then.
+    let cases = cases::find_with(folder, loader.rules()).unwrap_or_default();
+    for of_check in cases.chunk_by(|a, b| a.path.parent() == b.path.parent()) {
+        let unknown = of_check.first().filter(|case| loader.rules().find(&case.code).is_err());
+        let Some(own) = unknown.and_then(|case| case.path.parent()) else { continue };
+        let above = match own.parent().filter(|_| own.file_name().is_some()) {
+            Some(above) if !above.as_os_str().is_empty() => above.to_owned(),
+            _ => own.join(".."),
+        };
+        if own::has_checks(&above) {
+            loader.own_checks(&above)?;
+        }
+    }
+    Ok(())
 }
 
 /// Runs all cases. An edit that finds nothing to change panics; the case says why, so the panic need not.

@@ -38,6 +38,13 @@ pub fn load(folder: &Path) -> Result<(), SettingsError> {
     Ok(())
 }
 
+/// Whether a folder has a file that declares a check.
+#[doc(hidden)]
+pub fn has_checks(folder: &Path) -> bool {
+    let paths = folder::entries(folder).unwrap_or_default();
+    paths.iter().any(|path| folder::is_toml(path, &paths) && folder::has_keys(path, KEYS))
+}
+
 pub(crate) fn canonical(folder: &Path) -> Result<PathBuf, SettingsError> {
     folder.canonicalize().map_err(unreadable(folder))
 }
@@ -46,7 +53,7 @@ pub(crate) fn canonical(folder: &Path) -> Result<PathBuf, SettingsError> {
 #[derive(Default)]
 pub(crate) struct Found {
     pub(crate) files: Vec<PathBuf>,
-    /// A sentence about each file that looks like a check but is not loaded.
+    /// A sentence about each file that looks like a check but is not loaded, or has a mistake that is tolerated.
     pub(crate) notes: Vec<String>,
 }
 
@@ -55,10 +62,14 @@ pub(crate) fn each(
     folder: &Path,
     declare: &mut dyn FnMut(&Declaration) -> Result<(), Mistake>,
 ) -> Result<Found, SettingsError> {
-    let found = find(folder).map_err(unreadable(folder))?;
+    let mut found = find(folder).map_err(unreadable(folder))?;
     for path in &found.files {
         let file = TomlFile::read(path).map_err(unreadable(path))?;
-        declare(&file.parse()?).map_err(|mistake| {
+        let declared: Declaration = file.parse()?;
+        if let Some(Mistake { field, why, .. }) = declared.tolerated() {
+            found.notes.push(format!("{}: {field}: {why}. It is shown as written", path.display()));
+        }
+        declare(&declared).map_err(|mistake| {
             let (shown, text) = (path.display().to_string(), file.text());
             ConfigError::new(&shown, text, place(text, &mistake), mistake.why)
         })?;

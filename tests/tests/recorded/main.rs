@@ -31,6 +31,7 @@ mod manual;
 mod mutations;
 mod old_servers;
 mod overview;
+mod own_checks;
 mod parity;
 mod properties;
 mod registry;

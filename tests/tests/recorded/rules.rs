@@ -39,10 +39,7 @@ fn the_page_about_own_checks_is_true() {
     let folder = files_of_the_page();
     let recordings = fixtures().display().to_string();
     let own = ["--own-checks", "checks.d"];
-    let tested = run(
-        folder.path(),
-        &[&["test", "checks.d", "--recordings", &recordings], &own[..]].concat(),
-    );
+    let tested = run(folder.path(), &["test", "checks.d", "--recordings", &recordings]);
     assert!(tested.status.success(), "{tested:?}");
     let page = fs::read_to_string(fixtures().join("../docs/own-checks.md")).unwrap();
     assert!(page.contains(text(&tested.stdout)), "{}", text(&tested.stdout));
@@ -134,6 +131,7 @@ fn cases_are_accepted_after_the_difference_was_shown() {
     let lost = run(folder.path(), &test);
     assert!(text(&lost.stderr).contains("the name of a case is fires_WHAT.toml"), "{lost:?}");
     fs::remove_file(misnamed).unwrap();
+    fs::remove_file(folder.path().join("checks.d/stream_without_limit.toml")).unwrap();
     let unknown = run(folder.path(), &["test", "."]);
     assert!(text(&unknown.stdout).contains("there is no check ACME_001"), "{unknown:?}");
     fs::remove_dir_all(cases).unwrap();

@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use nats_hindsight_analyzer::words::first_of;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use toml::Spanned;
 
-use crate::verdicts::Judged;
+use crate::verdicts::{Judged, subject_name};
 
 /// The expected result for one subject.
 #[derive(Debug, Deserialize)]
@@ -80,7 +81,11 @@ impl Expected {
             let found = finding.map_or(&Value::Null, |finding| &finding.details[key]);
             wrong.push(self.differs(key, Some(wanted), found));
         }
-        wrong.into_iter().flatten().collect()
+        let mut wrong: Vec<Wrong> = wrong.into_iter().flatten().collect();
+        if let Some(first) = wrong.first_mut().filter(|_| verdicts.iter().all(|word| word == "-")) {
+            first.text = format!("{}\n{}", first.text, subjects_instead(judged));
+        }
+        wrong
     }
 
     fn differs<T: Serialize>(
@@ -104,6 +109,15 @@ impl Expected {
     pub(super) fn verdicts(&self) -> Vec<String> {
         self.verdicts.as_ref().map(|verdicts| verdicts.get_ref().clone()).unwrap_or_default()
     }
+}
+
+/// For a subject that the check never judged, which is usually misspelt.
+fn subjects_instead(judged: &Judged) -> String {
+    let all: BTreeSet<String> = judged.log.iter().map(|row| subject_name(&row.subject)).collect();
+    if all.is_empty() {
+        return "the check judged nothing in this recording".to_owned();
+    }
+    format!("the check judged only {}", first_of(&Vec::from_iter(all), 8))
 }
 
 /// A case that fires needs a finding, a quiet one only `ok`, and an unknown one an unknown verdict.

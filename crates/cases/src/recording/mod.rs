@@ -131,6 +131,11 @@ impl Recording {
                 captures: Vec::new(),
                 end: None,
             };
+            if index.is_archive() {
+                // The epoch is written again as a snapshot, and a reader refuses one of an unknown version.
+                // The name of the format stays, because it tells the model who recorded it.
+                format::VERSION.clone_into(&mut epoch.header.format.version);
+            }
             let mut reader = index.reader(&|_| true, &bodies);
             while reader.next_lines(&mut |line| epoch.take(line)) {}
             let problems = reader.problems();

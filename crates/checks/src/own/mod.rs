@@ -3,8 +3,13 @@
 //! They are judged, explained and tested like the built-in checks, and are part of the digest of the rules.
 
 mod condition;
+mod line;
 mod rows;
+mod shown;
+mod step;
+mod template;
 mod value;
+mod wording;
 
 use std::fmt::Write as _;
 
@@ -13,9 +18,9 @@ use nats_hindsight_verdict::suggest;
 use serde::Deserialize;
 
 use self::condition::Condition;
+use self::wording::Wording;
 use crate::check::Check;
 use crate::report::Severity;
-use crate::verdict::{Claim, Phrase, Verb};
 
 /// A check as its file declares it.
 #[derive(Clone, Debug, Deserialize)]
@@ -35,14 +40,26 @@ pub struct Declaration {
     pub only: Option<String>,
     /// When a row is a finding.
     pub finding: String,
-    /// What is said of the subject, after its name: `has no limit`.
+    /// What is said of the subject, after its name: `has {messages} messages`.
     pub says: String,
-    /// What to do, the first step first. `{}` stands for the name of the subject.
+    /// What to do, the first step first. `{}` stands for the name of the subject, and a step may be or contain
+    /// a command: `nats stream info {stream}`.
     pub steps: Vec<String>,
+    /// Further steps that change the system. They come after `steps`.
+    #[serde(default)]
+    pub changes: Vec<String>,
     /// Why it matters.
     pub why: String,
     /// When it is harmless.
     pub harmless: Option<String>,
+}
+
+impl Declaration {
+    /// A mistake that does not keep the check from loading, because earlier releases accepted it.
+    #[doc(hidden)]
+    pub fn tolerated(&self) -> Option<Mistake> {
+        Wording::read(self, table(&self.table).ok()?.0).ok()?.tolerated
+    }
 }
 
 /// Something wrong in a declaration.
@@ -61,7 +78,15 @@ pub struct Mistake {
 struct Rule {
     only: Option<Condition>,
     finding: Condition,
-    claim: Claim,
+    wording: Wording,
+}
+
+impl Rule {
+    /// The columns that its conditions read.
+    fn deciding(&self) -> impl Iterator<Item = &'static Declared> {
+        let conditions = self.only.iter().chain([&self.finding]);
+        conditions.flat_map(|condition| condition.columns.iter().copied())
+    }
 }
 
 /// Makes the check of a declaration. `known` finds the check that already has a code or slug.
@@ -92,9 +117,14 @@ pub fn check(
     let only = declared.only.as_deref().map(|text| Condition::read("only", text, table));
     let (only, finding) =
         (only.transpose()?, Condition::read("finding", &declared.finding, table)?);
-    let all = only.iter().chain([&finding]).flat_map(|condition| condition.columns.iter().copied());
-    let columns: &[&Declared] = all.collect::<Vec<_>>().leak();
-    let rule = Box::leak(Box::new(Rule { claim: claim(declared)?, only, finding }));
+    let rule = Rule { wording: Wording::read(declared, table)?, only, finding };
+    let mut columns: Vec<&Declared> = rule.deciding().collect();
+    for shown in &rule.wording.columns {
+        if columns.iter().all(|column| column.name != shown.name) {
+            columns.push(shown);
+        }
+    }
+    let (columns, rule) = (columns.leak(), Box::leak(Box::new(rule)));
     let check = Check {
         code: leaked(code),
         slug: leaked(slug),
@@ -127,39 +157,20 @@ fn table(wanted: &str) -> Result<(TableKind, Check), Mistake> {
     Ok(judged.swap_remove(at))
 }
 
-/// The sentence about a finding, and the steps.
-fn claim(declared: &Declaration) -> Result<Claim, Mistake> {
-    let verbs = [
-        ("is ", Verb::BE),
-        ("has ", Verb::HAVE),
-        ("runs ", Verb::RUN),
-        ("does not ", Verb::DO_NOT),
-    ];
-    let said =
-        verbs.iter().find_map(|(word, verb)| Some((declared.says.strip_prefix(word)?, verb)));
-    let Some((what, verb)) = said else {
-        let why = "begin with `is`, `has`, `runs` or `does not`: the name stands before it";
-        return Err(Mistake { field: "says", at: None, why: why.to_owned() });
-    };
-    let step = |text: &String| match text.split_once("{}") {
-        Some((before, after)) => Phrase::from(before).subject().text(after),
-        None => Phrase::from(text.as_str()),
-    };
-    let mut steps = declared.steps.iter().map(step);
-    let Some(first) = steps.next() else {
-        let why = "say at least one thing to do".to_owned();
-        return Err(Mistake { field: "steps", at: None, why });
-    };
-    Ok(steps.fold(Claim::new(*verb, what, first), Claim::then))
-}
-
 /// The page of a check, with the headings of ours.
 fn page(declared: &Declaration) -> String {
     let Declaration { title, why, harmless, finding, only, table, .. } = declared;
     let mut page = format!("## What it means\n\nIn words of its author: {title}.\n\n");
     let _ = writeln!(page, "## Why it matters\n\n{}\n\n## What to do\n", why.trim());
-    for step in &declared.steps {
-        let _ = writeln!(page, "- {}", step.replace("{}", "it"));
+    for text in declared.steps.iter().chain(&declared.changes) {
+        let mut done = 0;
+        page.push_str("- ");
+        for place in step::commands(text) {
+            let (words, command) = (&text[done..place.start], &text[place.clone()]);
+            let _ = write!(page, "{}`{}`", words.replace("{}", "it"), command.trim_matches('`'));
+            done = place.end;
+        }
+        let _ = writeln!(page, "{}", text[done..].replace("{}", "it"));
     }
     let harmless = harmless.as_deref().unwrap_or("Its author names no such case.");
     let _ = writeln!(page, "\n## When it is harmless\n\n{}\n", harmless.trim());

@@ -8,6 +8,7 @@ use nats_hindsight_model::rows::tables::{
 use nats_hindsight_model::rows::{Declared, TableKind};
 use smol_str::SmolStr;
 
+use super::template::About;
 use super::{Rule, value};
 use crate::check::{Check, Scan, SequenceCheck};
 use crate::kit::{
@@ -57,12 +58,11 @@ impl<T: Entity> RowCheck for Declares<T> {
 
     fn judge(seen: &Seen<'_, T>, (): &mut (), at: &Judging<'_>) -> Judged {
         let check = at.settings.check();
-        let Some(Rule { only, finding, claim }) =
+        let Some(rule @ Rule { only, finding, wording }) =
             check.definition().and_then(|rule| rule.downcast_ref())
         else {
             return Ok(Outcome::NotApplicable);
         };
-        let columns = check.columns();
         let (row, now) = (seen.row()?, at.context.time);
         let version = seen.version();
         let is_unreported = |column: &'static Declared| {
@@ -78,10 +78,14 @@ impl<T: Entity> RowCheck for Declares<T> {
         match finding.holds(now, value) {
             Some(false) => Ok(Outcome::Ok),
             Some(true) if applies.is_some() => {
-                let bad = Bad::new(check.severity, claim.clone(), check.title);
-                bad.columns(columns.to_vec()).into()
+                let cell = |column: &'static Declared| {
+                    value::cell(column, row.cell(column)).filter(|_| !is_unreported(column))
+                };
+                let claim = wording.claim(About { subject: seen.subject(), cell: &cell });
+                let bad = Bad::new(check.severity, claim, check.title);
+                bad.columns(check.columns().to_vec()).into()
             }
-            _ if !columns.iter().copied().any(is_unreported) => Err(Reason::FieldUnseen.into()),
+            _ if !rule.deciding().any(is_unreported) => Err(Reason::FieldUnseen.into()),
             // As with the built-in checks, no other recording of this server could fill the gap.
             _ if version.is_some() => Ok(Outcome::NotApplicable),
             _ => Err(Reason::VersionUnseen.into()),

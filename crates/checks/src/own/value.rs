@@ -36,6 +36,18 @@ pub(super) fn of(column: &'static Declared, cell: &Cell) -> Option<Value> {
     }
 }
 
+/// The same value as a cell, in which a missing field that means zero is written out.
+pub(super) fn cell(column: &'static Declared, cell: &Cell) -> Option<Cell> {
+    if *cell != Cell::Absent {
+        return Some(cell.clone());
+    }
+    Some(match of(column, cell)? {
+        Value::Bool(flag) => Cell::Flag(flag),
+        Value::Float(_) => Cell::Unsigned(0),
+        _ => Cell::Text("".into()),
+    })
+}
+
 /// Whether a field is missing because the server may be too old to report it, although it would otherwise mean
 /// zero. A feature that a server lacks altogether is certainly not in use, so there the zero is true.
 pub(super) fn is_unreported(column: &Declared, cell: &Cell, version: Option<&str>) -> bool {

@@ -23,6 +23,8 @@ pub struct Command {
 enum Word {
     /// A word of the template, which may be or end with a placeholder.
     Template(String),
+    /// A word without a placeholder.
+    Fixed(String),
     /// An argument from the recording.
     Argument(String),
     /// A flag with its value from the recording.
@@ -53,6 +55,14 @@ impl Command {
     pub fn new(template: &str) -> Self {
         let words = template.split_whitespace().map(|word| Word::Template(word.to_owned()));
         Self { words: words.collect(), account: None, changes: false }
+    }
+
+    /// Adds a subcommand or a flag as it is, also if it has spaces or braces.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn word(mut self, word: &str) -> Self {
+        self.words.push(Word::Fixed(word.to_owned()));
+        self
     }
 
     /// Adds an argument from the recording.
@@ -113,6 +123,8 @@ impl Word {
         let template = match self {
             Self::Argument(value) => return Some((value.clone(), Role::Name)),
             Self::Flag(flag) => return Some((flag.clone(), Role::Flag)),
+            Self::Fixed(flag) if flag.starts_with('-') => return Some((flag.clone(), Role::Flag)),
+            Self::Fixed(word) => return Some((word.clone(), Role::Fixed)),
             Self::Template(template) => template,
         };
         let placeholder = template.strip_suffix('}').and_then(|rest| rest.split_once('{'));
@@ -136,6 +148,14 @@ fn in_order(mut words: Vec<(String, Role)>) -> Vec<String> {
         words.extend(flags.into_iter().chain([("--".to_owned(), Role::Flag)]).chain(arguments));
     }
     words.into_iter().map(|(word, _)| word).collect()
+}
+
+impl Subject {
+    /// The name that one of [`Command::PLACEHOLDERS`] stands for, if the subject has it.
+    #[doc(hidden)]
+    pub fn named(&self, placeholder: &str) -> Option<&str> {
+        name(self, placeholder)
+    }
 }
 
 fn name<'a>(subject: &'a Subject, key: &str) -> Option<&'a str> {

@@ -35,7 +35,7 @@ pub struct Answer<'a> {
     /// `passed` (exit code 0), `failed` (1) or `unknown` (4).
     #[schemars(extend("enum" = ["passed", "failed", "unknown"]))]
     pub gate: &'static str,
-    /// The conditions in the last epoch: `--service`, `--cluster`, `--inventory`, then `--no-new`.
+    /// The conditions in the last epoch: `--service`, `--cluster`, `--inventory`, then `--fail-on`.
     pub conditions: &'a [Outcome],
     /// How many epochs the gate recorded.
     pub epochs: usize,
@@ -90,7 +90,7 @@ pub struct Told<'a> {
     /// Start of the epoch that showed it.
     #[schemars(extend("format" = "date-time"))]
     pub time: &'a str,
-    /// The event in one line, for a chat.
+    /// The event in one line, for a chat. A finding that opens has its first step.
     pub text: String,
     /// The finding, as in the report of `hindsight analyze`.
     pub finding: &'a Finding,

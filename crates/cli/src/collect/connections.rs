@@ -61,7 +61,7 @@ pub(super) struct ConnectionArgs {
     #[arg(long, value_name = "FILE", help_heading = "Accounts with services")]
     pub(super) account_creds: Vec<PathBuf>,
 
-    /// URL of a monitoring port, for systems without a system account (repeatable)
+    /// URL of a monitoring port, for systems without a system account. Separate several with commas
     #[arg(long, value_name = "URL", num_args = 1.., help_heading = "Monitoring ports")]
     pub(super) http: Vec<String>,
 

@@ -5,6 +5,7 @@ mod dry_run;
 pub(crate) mod duration;
 mod environment;
 mod misplaced;
+mod monitoring;
 mod precedence;
 mod progress;
 mod selection;
@@ -12,13 +13,14 @@ mod table;
 
 use std::error::Error;
 use std::io::{IsTerminal, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Args;
 use nats_hindsight_analyzer::plain::shown;
+use nats_hindsight_analyzer::report::Invocation;
 use nats_hindsight_collector::{
     CollectError, EpochSummary, Keep, NoSystemAccess, Output, Settings, Timing,
 };
@@ -44,7 +46,7 @@ Examples:
     hindsight collect --server nats://nats.example.org --creds sys.creds \\
       --account-creds app.creds --every 1m --keep 7d --out epochs --system prod
   Record over monitoring ports, without a system account:
-    hindsight collect --http http://10.0.0.1:8222 --http http://10.0.0.2:8222
+    hindsight collect --http http://10.0.0.1:8222,http://10.0.0.2:8222
   Record only with the credentials of an application:
     hindsight collect --account-context app
   Show what a run would request, without recording:
@@ -69,6 +71,17 @@ Exit codes (with --every, for the last whole epoch):
 #[command(after_long_help = EXAMPLES)]
 pub(crate) struct CollectArgs {
     #[command(flatten)]
+    record: RecordArgs,
+
+    /// Show the requests per endpoint, also if all were answered
+    #[arg(short, long, help_heading = "Recording")]
+    verbose: bool,
+}
+
+// The options that `collect`, `watch` and `gate` share. A doc comment would replace their descriptions.
+#[derive(Args, Debug)]
+pub(crate) struct RecordArgs {
+    #[command(flatten)]
     connections: connections::ConnectionArgs,
 
     #[command(flatten)]
@@ -87,7 +100,7 @@ pub(crate) struct CollectArgs {
     pub(crate) every: Option<Duration>,
 
     /// Stop after this many epochs
-    #[arg(long, value_name = "N", requires = "every", help_heading = "Recording",
+    #[arg(long, value_name = "N", help_heading = "Recording",
           value_parser = clap::value_parser!(u64).range(1..))]
     count: Option<u64>,
 
@@ -137,8 +150,8 @@ pub(crate) struct CollectArgs {
 
 /// Records a system as the options say.
 pub(crate) fn run(args: CollectArgs) -> ExitCode {
-    let dry_run = args.dry_run;
-    let settings = match settings(args) {
+    let dry_run = args.record.dry_run;
+    let settings = match settings(args.record) {
         Ok(settings) => settings,
         Err(text) => {
             print_error(&format!(
@@ -156,7 +169,7 @@ pub(crate) fn run(args: CollectArgs) -> ExitCode {
     let result = nats_hindsight_collector::run(&settings, watch);
     progress.clear();
     match result {
-        Ok(Some(summary)) => ExitCode::from(finish(&summary)),
+        Ok(Some(summary)) => ExitCode::from(finish(&summary, &settings, args.verbose)),
         Ok(None) => ExitCode::from(PARTIAL),
         Err(error) => failed(&error),
     }
@@ -190,19 +203,34 @@ pub(crate) fn failed(error: &CollectError) -> ExitCode {
     ExitCode::from(if matches!(error, CollectError::Expectations(_)) { USAGE } else { FAILED })
 }
 
-fn finish(summary: &EpochSummary) -> u8 {
-    print_error(&table::render(summary));
+fn finish(summary: &EpochSummary, settings: &Settings, verbose: bool) -> u8 {
+    print_error(&table::render(summary, verbose || !summary.complete));
     if !summary.reached() && !summary.interrupted {
         print_error("error: nothing answered; the snapshot contains the outcome of each request");
-        FAILED
-    } else if summary.complete {
-        COMPLETE
-    } else {
-        PARTIAL
+        return FAILED;
     }
+    if let Some(next) = next_command(summary, settings) {
+        print_error(&format!("next: {}", next.line()));
+    }
+    if summary.complete { COMPLETE } else { PARTIAL }
 }
 
-pub(crate) fn settings(args: CollectArgs) -> Result<Settings, String> {
+/// The command that judges what was recorded, unless that went to standard output.
+fn next_command(summary: &EpochSummary, settings: &Settings) -> Option<Invocation> {
+    let Output::Folder(folder) = &settings.output else { return None };
+    // The current folder may hold anything, while another one was chosen for the recording.
+    let is_one_file = folder == Path::new(".") && settings.every.is_none();
+    let path = if is_one_file { summary.place.as_str() } else { folder.to_str()? };
+    let path = if path.starts_with('-') { format!("./{path}") } else { path.to_owned() };
+    let command = vec!["hindsight".to_owned(), "analyze".to_owned(), path];
+    Some(Invocation { command, ..Invocation::default() })
+}
+
+pub(crate) fn settings(args: RecordArgs) -> Result<Settings, String> {
+    // Not a rule for clap, because `watch` and `gate` have a default for --every.
+    if args.count.is_some() && args.every.is_none() {
+        return Err("--count needs --every, the time between two epochs".to_owned());
+    }
     if !args.stray.is_empty() {
         return Err("there is a value without an option; give a URL with --server, \
                     --account-server or --http"

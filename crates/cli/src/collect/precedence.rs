@@ -12,6 +12,7 @@ use nats_hindsight_collector::{
 
 use super::connections::ConnectionArgs;
 use super::environment::Environment;
+use super::monitoring;
 use crate::error::print_message;
 
 const KEYS: [Field; 4] = [Field::Creds, Field::Nkey, Field::Jwt, Field::Seed];
@@ -54,7 +55,8 @@ pub(super) fn resolve(
     let connections = all.iter().map(|(role, options)| connection(options, *role));
     let connections = connections.collect::<Result<Vec<_>, _>>()?;
     let ca = shared.path(Field::Ca).map_err(|error| error.to_string())?;
-    let http = args.http.iter().map(|url| HttpTarget::parse(url, ca.clone()));
+    let urls = args.http.iter().flat_map(|list| monitoring::urls(list));
+    let http = urls.map(|url| HttpTarget::parse(url, ca.clone()));
     let http = http.collect::<Result<Vec<_>, _>>().map_err(|error| error.to_string())?;
     if connections.is_empty() && http.is_empty() {
         return Err(NO_SYSTEM.to_owned());

@@ -38,10 +38,25 @@ fn removed(removed: Removed) -> String {
     format!("; deleted {}, {}", count(files, "old file", "old files"), size::shown(removed.bytes))
 }
 
-/// The requests per endpoint, what is missing, and what to do about it.
-pub(super) fn render(summary: &EpochSummary) -> String {
-    let mut out = headline(summary);
-    out.push_str("\n  endpoint          asked      ok  other\n");
+/// The headline, what is missing, and what to do about it.
+pub(super) fn render(summary: &EpochSummary, with_endpoints: bool) -> String {
+    let mut out = headline(summary) + "\n";
+    if with_endpoints {
+        endpoints(&mut out, summary);
+    }
+    silent(&mut out, summary);
+    accounts(&mut out, summary);
+    for remark in &summary.coverage.remarks {
+        let _ = writeln!(out, "  note: {}", shown(remark));
+    }
+    if summary.coverage.more_remarks > 0 {
+        let _ = writeln!(out, "  and {} more notes in the snapshot", summary.coverage.more_remarks);
+    }
+    out.trim_end().to_owned()
+}
+
+fn endpoints(out: &mut String, summary: &EpochSummary) {
+    out.push_str("  endpoint          asked      ok  other\n");
     for endpoint in Endpoint::KNOWN {
         let Some(outcomes) = summary.coverage.endpoints.get(endpoint) else { continue };
         let ok = outcomes.get(&Status::Ok).copied().unwrap_or(0);
@@ -56,15 +71,6 @@ pub(super) fn render(summary: &EpochSummary) -> String {
         out.push_str(line.trim_end());
         out.push('\n');
     }
-    silent(&mut out, summary);
-    accounts(&mut out, summary);
-    for remark in &summary.coverage.remarks {
-        let _ = writeln!(out, "  note: {}", shown(remark));
-    }
-    if summary.coverage.more_remarks > 0 {
-        let _ = writeln!(out, "  and {} more notes in the snapshot", summary.coverage.more_remarks);
-    }
-    out.trim_end().to_owned()
 }
 
 fn silent(out: &mut String, summary: &EpochSummary) {

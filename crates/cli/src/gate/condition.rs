@@ -1,16 +1,20 @@
 //! What a gate waits for, and whether an epoch shows it.
 
 use std::collections::BTreeMap;
-use std::ops::ControlFlow;
 
 use nats_hindsight::printed::{Outcome, State};
 use nats_hindsight_analyzer::inventory;
 use nats_hindsight_analyzer::report::{Finding, Severity};
-use nats_hindsight_export::table::{Row, Value};
-use nats_hindsight_export::{Options, list, read};
-use nats_hindsight_model::intake::Intake;
+use nats_hindsight_analyzer::words::first_of;
 
-use crate::error::CliError;
+use crate::watch::deployed::{Deployed, Members};
+
+/// Most clusters or services that a message lists.
+const LISTED: usize = 8;
+
+const INCOMPLETE: &str = "some requests went unanswered";
+
+const ADD_ACCOUNT: &str = "add --account-context, --account-server or --account-creds";
 
 /// Something that a pipeline waits for.
 pub(super) enum Condition {
@@ -24,16 +28,13 @@ pub(super) enum Condition {
     NoNew(Severity),
 }
 
-/// Numbers of instances or servers by version.
-type Versions = BTreeMap<String, usize>;
-
 /// What the last epoch of a recording shows.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub(super) struct Seen {
-    complete: bool,
-    services: BTreeMap<String, Versions>,
-    clusters: BTreeMap<String, Versions>,
-    findings: Vec<Finding>,
+    pub(super) deployed: Deployed,
+    pub(super) findings: Vec<Finding>,
+    /// Accounts with services that no connection could ask, as `ID` or `NAME (ID)`.
+    pub(super) unasked: Vec<String>,
 }
 
 /// Reads `NAME=VERSION`.
@@ -44,90 +45,102 @@ pub(super) fn wanted(text: &str) -> Result<(String, String), String> {
     Ok((name.to_owned(), version.to_owned()))
 }
 
-/// The tables to read, with the columns for name, version, and whether an instance answered.
-const TABLES: [(&str, [&str; 3]); 2] = [
-    ("services", ["service", "version", "answered"]),
-    ("servers", ["told_by_cluster", "told_by_version", "told_by"]),
-];
-
-impl Seen {
-    pub(super) fn of(intake: &Intake, findings: Vec<Finding>) -> Result<Self, CliError> {
-        let Some(last) = intake.epochs.last() else {
-            return Ok(Self { findings, ..Self::default() });
-        };
-        let tables: Vec<_> =
-            TABLES.iter().filter_map(|(name, columns)| list::table_with(name, columns)).collect();
-        let options = Options::at(last.start());
-        let mut seen = Self { findings, ..Self::default() };
-        read(intake, &tables, &options, &|_, _| ControlFlow::Continue(()), &mut |part| {
-            seen.complete = part.epoch.is_some_and(|epoch| epoch.complete);
-            let versions = if part.table == 0 { &mut seen.services } else { &mut seen.clusters };
-            part.rows.iter().for_each(|row| add(versions, row));
-            Ok(())
-        })?;
-        Ok(seen)
-    }
-}
-
-fn add(versions: &mut BTreeMap<String, Versions>, row: &Row) {
-    let text = |value: Option<&Value>| value.map(Value::to_string).unwrap_or_default();
-    // An instance that only a list of connections shows has no version.
-    let version =
-        if row.get(2) == Some(&Value::Flag(false)) { String::new() } else { text(row.get(1)) };
-    *versions.entry(text(row.first())).or_default().entry(version).or_default() += 1;
-}
-
 impl Condition {
     pub(super) fn judge(&self, before: &Seen, now: &Seen) -> Outcome {
+        let (was, is) = (&before.deployed, &now.deployed);
         let (state, why) = match self {
             Self::Service { name, version } => {
-                all_on(("service", name), version, &before.services, &now.services, now.complete)
+                let wanted = Wanted { kind: "service", member: "instance", name, version };
+                wanted.judge(&was.services, &is.services, now)
             }
             Self::Cluster { name, version } => {
-                all_on(("cluster", name), version, &before.clusters, &now.clusters, now.complete)
+                let wanted = Wanted { kind: "cluster", member: "server", name, version };
+                wanted.judge(&was.clusters, &is.clusters, now)
             }
             Self::Inventory => as_listed(now),
             Self::NoNew(severity) => no_new(*severity, before, now),
         };
         Outcome { state, why }
     }
+
+    /// Whether only a connection to another account could decide it.
+    pub(super) fn needs_account(&self, now: &Seen) -> bool {
+        let Self::Service { name, .. } = self else { return false };
+        now.deployed.services.get(name).is_some_and(|members| now.unasked_of(members).is_some())
+    }
 }
 
-fn all_on(
-    (kind, name): (&str, &str),
-    wanted: &str,
-    before: &BTreeMap<String, Versions>,
-    now: &BTreeMap<String, Versions>,
-    complete: bool,
-) -> (State, String) {
-    let count = |versions: Option<&Versions>| versions.map_or(0, |all| all.values().sum::<usize>());
-    let (versions, enough) = (now.get(name), count(before.get(name)).max(1));
-    let there = count(versions);
-    let right = versions.and_then(|all| all.get(wanted)).copied().unwrap_or(0);
-    let others = versions.into_iter().flatten().filter(|(version, _)| *version != wanted);
-    let others: Vec<String> = others
-        .map(|(version, count)| match version.as_str() {
-            "" => format!("{count} did not answer"),
-            version => format!("{count} on {version}"),
-        })
-        .collect();
-    let silent = versions.is_some_and(|all| all.contains_key(""));
-    let state = match () {
-        () if versions.into_iter().flatten().any(|(v, _)| v != wanted && !v.is_empty()) => {
-            State::Fails
+impl Seen {
+    /// An account with instances of a service that nobody could ask.
+    fn unasked_of(&self, members: &Members) -> Option<&String> {
+        let is_of = |label: &str, id: &String| label == id || label.ends_with(&format!("({id})"));
+        self.unasked.iter().find(|label| members.accounts.iter().any(|id| is_of(label, id)))
+    }
+}
+
+/// The version that all members of a cluster or service should run.
+struct Wanted<'a> {
+    kind: &'static str,
+    member: &'static str,
+    name: &'a str,
+    version: &'a str,
+}
+
+impl Wanted<'_> {
+    fn judge(
+        &self,
+        before: &BTreeMap<String, Members>,
+        all: &BTreeMap<String, Members>,
+        now: &Seen,
+    ) -> (State, String) {
+        let nobody = Members::default();
+        let (members, earlier) = (all.get(self.name).unwrap_or(&nobody), before.get(self.name));
+        let expected = earlier.map_or(0, Members::count).max(members.count());
+        let is_complete = now.deployed.complete;
+        let state = match () {
+            () if members.versions.keys().any(|version| version != self.version) => State::Fails,
+            () if members.untold > 0 || !is_complete => State::Unknown,
+            () if members.count() < expected.max(1) => State::Fails,
+            () => State::Holds,
+        };
+        let Self { kind, member, name, .. } = self;
+        let mut why = match (expected, now.unasked_of(members)) {
+            (0, _) => self.missing(all),
+            (_, Some(account)) => format!(
+                "{kind} {name}: only a user of account {account} can ask its {member}s for their \
+                 version; {ADD_ACCOUNT}"
+            ),
+            (_, None) => self.counted(members, expected),
+        };
+        if state == State::Unknown && members.untold == 0 {
+            why = format!("{why}; {INCOMPLETE}");
         }
-        () if silent || !complete => State::Unknown,
-        () if there < enough => State::Fails,
-        () => State::Holds,
-    };
-    let mut why = format!("{kind} {name}: {right} of {} on {wanted}", enough.max(there));
-    if !others.is_empty() {
-        why = format!("{why}, {}", others.join(", "));
+        (state, why)
     }
-    if state == State::Unknown && !silent {
-        why.push_str("; not everybody answered");
+
+    /// A name may be misspelt, but a first deployment also begins like this. So the gate goes on waiting.
+    fn missing(&self, all: &BTreeMap<String, Members>) -> String {
+        let Self { kind, name, .. } = self;
+        let others: Vec<String> = all.keys().filter(|name| !name.is_empty()).cloned().collect();
+        match others.as_slice() {
+            [] => format!("no such {kind}: {name}; no {kind} was found at all"),
+            [one] => format!("no such {kind}: {name}; there is {one}"),
+            _ => format!("no such {kind}: {name}; there are {}", first_of(&others, LISTED)),
+        }
     }
-    (state, why)
+
+    fn counted(&self, members: &Members, expected: usize) -> String {
+        let Self { kind, member, name, version } = self;
+        let right = members.versions.get(*version).copied().unwrap_or(0);
+        let plural = if expected == 1 { "" } else { "s" };
+        let mut parts = vec![format!("{right} of {expected} {member}{plural} on {version}")];
+        let others = members.versions.iter().filter(|(other, _)| other != version);
+        parts.extend(others.map(|(other, count)| format!("{count} on {other}")));
+        let rest = [(members.untold, "did not respond"), (expected - members.count(), "missing")];
+        let rest = rest.iter().filter(|(count, _)| *count > 0);
+        parts.extend(rest.map(|(count, what)| format!("{count} {what}")));
+        format!("{kind} {name}: {}", parts.join(", "))
+    }
 }
 
 fn as_listed(now: &Seen) -> (State, String) {
@@ -137,8 +150,10 @@ fn as_listed(now: &Seen) -> (State, String) {
     match wrong.first() {
         Some(first) if wrong.len() == 1 => (State::Fails, format!("inventory: {first}")),
         Some(first) => (State::Fails, format!("inventory: {first}, and {} more", wrong.len() - 1)),
-        None if now.complete => (State::Holds, "all is as the inventory has it".to_owned()),
-        None => (State::Unknown, "inventory: not everybody answered".to_owned()),
+        None if now.deployed.complete => {
+            (State::Holds, "servers and services match the inventory".to_owned())
+        }
+        None => (State::Unknown, format!("inventory: no difference was found, but {INCOMPLETE}")),
     }
 }
 
@@ -155,10 +170,11 @@ fn no_new(severity: Severity, before: &Seen, now: &Seen) -> (State, String) {
         .filter(is_new)
         .map(|one| format!("{} {}: {}", one.severity.as_str(), one.code, one.says))
         .collect();
+    let none = format!("no new finding of severity {} or higher", severity.as_str());
     match new.first() {
         Some(first) if new.len() == 1 => (State::Fails, format!("new: {first}")),
         Some(first) => (State::Fails, format!("new: {first}, and {} more", new.len() - 1)),
-        None if now.complete => (State::Holds, format!("nothing new is {}", severity.as_str())),
-        None => (State::Unknown, "nothing new is seen, but not everybody answered".to_owned()),
+        None if now.deployed.complete => (State::Holds, none),
+        None => (State::Unknown, format!("{none}, but {INCOMPLETE}")),
     }
 }

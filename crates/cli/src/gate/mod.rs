@@ -10,23 +10,26 @@ use clap::Args;
 use nats_hindsight::printed::{Answer, Outcome, State};
 use nats_hindsight_analyzer::engine::Follower;
 use nats_hindsight_analyzer::inventory::Inventory;
+use nats_hindsight_analyzer::words::duration_ms;
+use nats_hindsight_collector::Role;
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::json;
 use nats_hindsight_settings::Loader;
 
 use self::condition::{Condition, Seen};
-use crate::collect::{self, CollectArgs, duration};
+use crate::collect::{self, RecordArgs, duration};
 use crate::error::{CliError, print_message};
 use crate::output::print_plain;
 use crate::sources;
+use crate::watch::deployed::Deployed;
 use crate::watch::{Least, live};
 
 const EXAMPLES: &str = "\
 Examples:
   hindsight gate --context system --account-context app --service orders=1.3.0
-  hindsight gate --context system --cluster A=2.15.1 --no-new warning --within 30m
+  hindsight gate --context system --cluster A=2.15.1 --fail-on warning --within 30m
   hindsight gate --context system --config hindsight.toml --inventory
-  hindsight gate --context system --no-new critical --within 5m --baseline before-the-deployment
+  hindsight gate --context system --fail-on critical --within 5m --baseline before-the-deployment
 
 The last line on standard output is JSON, and says why.
 
@@ -34,7 +37,7 @@ Exit codes:
   0  all conditions hold
   1  they did not hold in time, or something new went wrong
   2  invalid options
-  4  nobody can tell, because not everybody answered";
+  4  undecided, because replies are missing or the account of a service was not asked";
 
 /// Time between two epochs, unless `--every` says another one.
 const EVERY: Duration = Duration::from_secs(5);
@@ -49,10 +52,16 @@ pub(crate) struct GateArgs {
     /// All servers of a cluster run this version, and there are as many as before.
     #[arg(long, value_name = "NAME=VERSION", value_parser = condition::wanted, help_heading = "Conditions")]
     cluster: Vec<(String, String)>,
-    /// There is no finding this severe that was not there before. Without another condition, the gate
-    /// looks for the whole time.
-    #[arg(long, value_enum, value_name = "SEVERITY", help_heading = "Conditions")]
-    no_new: Option<Least>,
+    /// Fail if a finding of at least this severity is new or became worse. Without another condition, the
+    /// gate watches for the whole time.
+    #[arg(
+        long,
+        visible_alias = "no-new",
+        value_enum,
+        value_name = "SEVERITY",
+        help_heading = "Conditions"
+    )]
+    fail_on: Option<Least>,
     /// Servers and services are as the inventory in the file of `--config` has them.
     #[arg(long, requires = "config", help_heading = "Conditions")]
     inventory: bool,
@@ -66,7 +75,7 @@ pub(crate) struct GateArgs {
     #[arg(long, value_name = "FILE", help_heading = "Conditions")]
     config: Option<PathBuf>,
     #[command(flatten)]
-    collect: CollectArgs,
+    collect: RecordArgs,
 }
 
 pub(crate) fn run(mut args: GateArgs, mut loader: Loader) -> Result<ExitCode, CliError> {
@@ -84,8 +93,10 @@ pub(crate) fn run(mut args: GateArgs, mut loader: Loader) -> Result<ExitCode, Cl
     let mut follower = Follower::new(&settings.system, &options)?;
     let mut before = args.baseline.as_deref().map(|path| seen(path, &mut follower)).transpose()?;
     let (begin, mut epochs, mut last) = (Instant::now(), 0, Vec::new());
-    let ended = live::each_epoch(&settings, |intake| {
-        let now = judge(intake, &mut follower)?;
+    let has_account = settings.connections.iter().any(|one| one.role == Role::Account);
+    let ended = live::each_epoch(&settings, |intake, summary| {
+        let unasked = summary.unasked_accounts.clone();
+        let now = Seen { unasked, ..judge(intake, &mut follower)? };
         let before = before.get_or_insert_with(|| now.clone());
         let outcomes: Vec<Outcome> =
             conditions.iter().map(|condition| condition.judge(before, &now)).collect();
@@ -98,7 +109,14 @@ pub(crate) fn run(mut args: GateArgs, mut loader: Loader) -> Result<ExitCode, Cl
         let state = State::of(&last);
         // Something new that is wrong does not become better by waiting.
         let is_over = if to_the_end { state == State::Fails } else { state == State::Holds };
-        Ok(in_time && !is_over)
+        // Neither does a connection that the command line lacks.
+        let lacks_account = !has_account && conditions.iter().any(|one| one.needs_account(&now));
+        let goes_on = in_time && !is_over && !(lacks_account && state == State::Unknown);
+        if goes_on && epochs == 1 {
+            let within = duration_ms(i64::try_from(args.within.as_millis()).unwrap_or(i64::MAX));
+            print_message("waiting", &format!("up to {within} (--within)"));
+        }
+        Ok(goes_on)
     })?;
     if let Err(error) = ended {
         return Ok(collect::failed(&error));
@@ -122,12 +140,12 @@ fn conditions(args: &GateArgs, listed: &Inventory) -> Result<Vec<Condition>, Cli
     let services = services.map(|(name, version)| Condition::Service { name, version });
     let clusters = args.cluster.iter().cloned();
     let clusters = clusters.map(|(name, version)| Condition::Cluster { name, version });
-    let no_new = args.no_new.map(|least| Condition::NoNew(least.into()));
+    let no_new = args.fail_on.map(|least| Condition::NoNew(least.into()));
     let inventory = args.inventory.then_some(Condition::Inventory);
     let all: Vec<Condition> = services.chain(clusters).chain(inventory).chain(no_new).collect();
     if all.is_empty() {
         let text =
-            "there is nothing to wait for; give --service, --cluster, --inventory or --no-new";
+            "there is nothing to wait for; give --service, --cluster, --inventory or --fail-on";
         return Err(CliError::Usage(text.to_owned()));
     }
     Ok(all)
@@ -147,5 +165,5 @@ fn judge(intake: &Intake, follower: &mut Follower<'_>) -> Result<Seen, CliError>
     for epoch in &intake.epochs {
         follower.add(epoch);
     }
-    Seen::of(intake, follower.open())
+    Ok(Seen { deployed: Deployed::of(intake)?, findings: follower.open(), unasked: Vec::new() })
 }

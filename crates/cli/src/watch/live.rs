@@ -14,7 +14,7 @@ use crate::sources;
 
 /// Hands over each epoch, and waits until it is judged.
 struct Handover {
-    written: SyncSender<String>,
+    written: SyncSender<EpochSummary>,
     judged: Mutex<Receiver<bool>>,
     more: AtomicBool,
 }
@@ -22,7 +22,7 @@ struct Handover {
 impl Watch for Handover {
     fn epoch_written(&self, summary: &EpochSummary) {
         // If nobody listens or answers any more, there is nothing left to record for.
-        let told = self.written.send(summary.place.clone());
+        let told = self.written.send(summary.clone());
         let judged = self.judged.lock().unwrap_or_else(PoisonError::into_inner);
         let more = told.is_ok() && judged.recv().unwrap_or(false);
         self.more.store(more, Ordering::Relaxed);
@@ -37,21 +37,21 @@ impl Watch for Handover {
     }
 }
 
-/// Records as the settings say, and calls `judge` with the file of each epoch. `judge` says whether to go
-/// on. Returns how the run ended.
+/// Records as the settings say, and calls `judge` with the file and the summary of each epoch. `judge` says
+/// whether to go on. Returns how the run ended.
 pub(crate) fn each_epoch(
     settings: &Settings,
-    mut judge: impl FnMut(&Intake) -> Result<bool, CliError>,
+    mut judge: impl FnMut(&Intake, &EpochSummary) -> Result<bool, CliError>,
 ) -> Result<Result<(), CollectError>, CliError> {
-    let (written, places) = mpsc::sync_channel::<String>(0);
+    let (written, summaries) = mpsc::sync_channel::<EpochSummary>(0);
     let (answer, judged) = mpsc::channel();
     let handover = Handover { written, judged: Mutex::new(judged), more: AtomicBool::new(true) };
     thread::scope(|scope| {
         let run = scope.spawn(move || nats_hindsight_collector::run(settings, Arc::new(handover)));
         let mut failed = Ok(());
-        for place in places {
-            let path = Path::new(&place).as_os_str().to_owned();
-            let more = sources::open_paths(&[path]).and_then(|intake| judge(&intake));
+        for summary in summaries {
+            let path = Path::new(&summary.place).as_os_str().to_owned();
+            let more = sources::open_paths(&[path]).and_then(|intake| judge(&intake, &summary));
             let go_on = matches!(more, Ok(true));
             if let Err(error) = more {
                 failed = Err(error);

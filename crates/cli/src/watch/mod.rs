@@ -4,28 +4,34 @@
 //! `analyze` says of them later, and a restart goes on where the last run ended.
 
 mod chat;
+pub(crate) mod deployed;
+mod groups;
 pub(crate) mod live;
 mod metrics;
+mod teller;
+mod text;
 mod webhook;
 
+use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use nats_hindsight::printed::Told;
-use nats_hindsight_analyzer::engine::{Follower, News};
-use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{BlindSpot, Finding, Severity};
+use nats_hindsight_analyzer::engine::Follower;
+use nats_hindsight_analyzer::report::Severity;
+use nats_hindsight_analyzer::words::count;
 use nats_hindsight_collector::{Output, Settings};
-use nats_hindsight_render::{json, prometheus};
 use nats_hindsight_settings::Loader;
 
+use self::deployed::Deployed;
+use self::groups::Grouping;
 use self::metrics::Metrics;
+use self::teller::{Format, Teller, WebhookFormat};
 use self::webhook::Webhook;
-use crate::collect::{self, CollectArgs};
+use crate::collect::{self, RecordArgs};
 use crate::error::{CliError, print_message};
-use crate::output::{event_line, print_event};
+use crate::output::print_event;
 use crate::sources;
 
 const EXAMPLES: &str = "\
@@ -33,7 +39,8 @@ Examples:
   hindsight watch --context system --every 30s --keep 7d --out recordings
   hindsight watch --context system --out recordings --format jsonl | your-program
   hindsight watch --context system --out recordings --metrics 127.0.0.1:9797
-  hindsight watch --context system --out recordings --webhook https://chat.example.org/hook
+  hindsight watch --context system --out recordings --webhook https://chat.example.org/hook \\
+    --webhook-format chat
 
 `hindsight analyze recordings` tells the same later, with causes and evidence.
 
@@ -50,32 +57,27 @@ const EVERY: Duration = Duration::from_mins(1);
 #[command(after_help = EXAMPLES, after_long_help = EXAMPLES)]
 pub(crate) struct WatchArgs {
     #[command(flatten)]
-    collect: CollectArgs,
+    collect: RecordArgs,
     /// How events are printed.
     #[arg(long, value_enum, default_value_t, help_heading = "Telling")]
     format: Format,
     /// Tell only of findings that are at least this severe.
-    #[arg(long, value_enum, default_value_t = Least::Info, help_heading = "Telling")]
+    #[arg(long, visible_alias = "min-severity", value_name = "SEVERITY", help_heading = "Telling")]
+    #[arg(value_enum, default_value_t = Least::Info)]
     least: Least,
     /// Send each event to this URL, as JSON in a POST request. Failed requests are retried.
     #[arg(long, value_name = "URL", help_heading = "Telling")]
     #[arg(env = "HINDSIGHT_WEBHOOK", hide_env_values = true)]
     webhook: Option<String>,
+    /// What the requests to the webhook contain.
+    #[arg(long, value_enum, default_value_t, value_name = "FORMAT", help_heading = "Telling")]
+    webhook_format: WebhookFormat,
     /// Serve open findings as metrics for Prometheus. The port has no password.
     #[arg(long, value_name = "HOST:PORT", help_heading = "Telling")]
     metrics: Option<String>,
     /// Read thresholds, severities and exceptions from this file.
     #[arg(long, value_name = "FILE", help_heading = "Telling")]
     config: Option<PathBuf>,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-enum Format {
-    /// A line for people.
-    #[default]
-    Text,
-    /// A JSON object a line.
-    Jsonl,
 }
 
 /// The least severity that counts.
@@ -94,25 +96,41 @@ pub(crate) fn run(mut args: WatchArgs, mut loader: Loader) -> Result<ExitCode, C
         return Err(CliError::Usage(text.to_owned()));
     };
     let options = loader.options(args.config.as_deref(), &[])?;
+    let webhook = args.webhook.as_deref().map(Webhook::start).transpose()?;
     let teller = Teller {
         system: settings.system.clone(),
         format: args.format,
         least: args.least.into(),
-        webhook: args.webhook.as_deref().map(Webhook::start).transpose()?,
+        webhook: webhook.map(|webhook| (webhook, args.webhook_format)),
         metrics: args.metrics.as_deref().map(Metrics::serve).transpose()?,
     };
     let mut follower = Follower::new(&settings.system, &options)?;
     if folder.exists() {
         go_on(&mut follower, &settings, folder.clone(), &teller)?;
     }
-    let ended = live::each_epoch(&settings, |intake| {
+    let mut grouping = Grouping::new(teller.least, &follower.open());
+    let mut is_first = true;
+    let ended = live::each_epoch(&settings, |intake, _| {
+        if std::mem::take(&mut is_first) {
+            announce(&text::start(&Deployed::of(intake)?, &settings), args.format)?;
+        }
         for epoch in &intake.epochs {
             let news = follower.add(epoch);
-            teller.tell(&news, &follower)?;
+            teller.tell(&news, &follower, &mut grouping)?;
         }
         Ok(true)
     })?;
     Ok(ended.map_or_else(|error| collect::failed(&error), |()| ExitCode::SUCCESS))
+}
+
+/// Prints the first line. Standard output in a format for programs carries only events.
+fn announce(line: &str, format: Format) -> Result<(), CliError> {
+    if format == Format::Text {
+        return print_event(line);
+    }
+    // If standard error is closed, there is nowhere to report it.
+    let _ = write!(anstream::stderr(), "{line}");
+    Ok(())
 }
 
 impl From<Least> for Severity {
@@ -136,71 +154,8 @@ fn go_on(
     let own = intake.epochs.iter().filter(|epoch| epoch.head.system == settings.system);
     let last = own.map(|epoch| follower.add(epoch)).last();
     let Some(last) = last else { return Ok(()) };
-    let open = follower.open();
-    print_message("from before", &format!("{} findings are open since earlier epochs", open.len()));
+    let open = count(follower.open().len(), "finding is", "findings are");
+    print_message("from before", &format!("{open} still open"));
     teller.show_metrics(&last, follower);
     Ok(())
-}
-
-/// Tells of events everywhere where somebody wants to hear of them.
-struct Teller {
-    system: String,
-    format: Format,
-    least: Severity,
-    webhook: Option<Webhook>,
-    metrics: Option<Metrics>,
-}
-
-impl Teller {
-    fn tell(&self, news: &News, follower: &Follower<'_>) -> Result<(), CliError> {
-        let all = [("opened", &news.opened), ("changed", &news.changed), ("closed", &news.closed)];
-        for (event, findings) in all {
-            for finding in findings.iter().filter(|one| one.worst_severity >= self.least) {
-                let time = &news.epoch.time;
-                let text = chat::message(mark(event, finding), &self.system, finding);
-                let event = Told { event, system: &self.system, time, text, finding };
-                self.post(&event);
-                print_event(&match self.format {
-                    Format::Text => line(&event),
-                    Format::Jsonl => json::line(&event),
-                })?;
-            }
-        }
-        self.show_metrics(news, follower);
-        Ok(())
-    }
-
-    fn show_metrics(&self, news: &News, follower: &Follower<'_>) {
-        if let Some(metrics) = &self.metrics {
-            let mut report = follower.report(&news.epoch);
-            // This headline has only its caveat. It shows the present, so the last epoch decides.
-            for system in &mut report.systems {
-                system.headline.complete = news.epoch.complete
-                    && system.headline.caveat.is_empty()
-                    && !news.blind.iter().any(BlindSpot::is_gap);
-            }
-            metrics.show(prometheus::render(&report));
-        }
-    }
-
-    fn post(&self, told: &Told<'_>) {
-        if let Some(webhook) = &self.webhook {
-            let Told { event, time, finding, .. } = told;
-            let name = format!("{} {} {event} at {time}", finding.code, finding.id);
-            webhook.send(name, json::line(told));
-        }
-    }
-}
-
-fn mark(event: &str, finding: &Finding) -> &'static str {
-    match event {
-        "closed" => "over",
-        _ => finding.severity.as_str(),
-    }
-}
-
-fn line(event: &Told<'_>) -> String {
-    let finding = event.finding;
-    let says = plain::shown(&finding.says.to_string());
-    event_line(event.time, mark(event.event, finding), &finding.id, &says)
 }

@@ -5,6 +5,7 @@ mod endpoints;
 mod events;
 mod retention;
 mod running;
+mod said;
 mod secrets;
 mod servers;
 mod services;

@@ -139,7 +139,7 @@ fn problems(stdout: &str) -> String {
     lines.take_while(|line| !line.is_empty()).fold(String::new(), |text, line| text + line + "\n")
 }
 
-/// Standard error without the table of endpoints, whose rows and times vary.
+/// Standard error without the table of endpoints and the next command, whose rows, times and paths vary.
 fn remarks(stderr: &str) -> String {
     let row = |line: &str| {
         let mut words = line.split_whitespace();
@@ -150,6 +150,6 @@ fn remarks(stderr: &str) -> String {
     let headline = |line: &str| line.contains(" answered, ") && line.ends_with(" s");
     stderr
         .lines()
-        .filter(|line| !row(line) && !headline(line))
+        .filter(|line| !row(line) && !headline(line) && !line.starts_with("next: "))
         .fold(String::new(), |text, line| text + line + "\n")
 }

@@ -1,6 +1,8 @@
 //! `hindsight watch` and `hindsight gate` beside a real cluster.
 
 mod hook;
+mod names;
+mod people;
 mod pipelines;
 mod webhook;
 
@@ -168,7 +170,7 @@ fn a_gate_opens_only_if_everybody_shows_it() -> Any<()> {
     let told = last_line(&output)?;
     assert_eq!((output.status.code(), &told["gate"]), (Some(1), &"failed".into()), "{told}");
     let why = told["conditions"][0]["why"].as_str().unwrap_or_default();
-    assert!(why.starts_with("cluster A: 0 of 3 on 9.9.9, 3 on "), "{why}");
+    assert!(why.starts_with("cluster A: 0 of 3 servers on 9.9.9, 3 on "), "{why}");
 
     // Something new that is wrong ends the gate long before its time is over.
     let folder = tempfile::tempdir()?;

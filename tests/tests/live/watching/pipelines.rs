@@ -78,10 +78,10 @@ fn a_gate_waits_until_a_service_is_rolled_out() -> Any<()> {
             if said.contains(text) { Ok(()) } else { Err(said) }
         })
     };
-    hears("not yet: service orders: 0 of 2 on 1.3.0, 2 on 1.2.0")?;
+    hears("not yet: service orders: 0 of 2 instances on 1.3.0, 2 on 1.2.0")?;
     hears("not yet: inventory: orders runs 1.2.0 instead of 1.3.0")?;
     let _new = Service::python("orders", "1.3.0").instances(2).start(&system)?;
-    hears("2 of 4 on 1.3.0, 2 on 1.2.0")?;
+    hears("2 of 4 instances on 1.3.0, 2 on 1.2.0")?;
     old.stop(2)?;
     let output = waiting.wait_with_output()?;
     let told = last_line(&output)?;

@@ -38,7 +38,7 @@ fn analyze(texts: &str) -> Ran {
 }
 
 fn finding(ran: &Ran) -> Value {
-    let report: Value = serde_json::from_str(&ran.stdout).expect(&ran.stderr);
+    let report: Value = serde_json::from_str(&ran.stdout).unwrap_or_else(|_| panic!("{ran:?}"));
     report["systems"][0]["findings"][0].clone()
 }
 

@@ -56,12 +56,16 @@ pub(crate) use account::{ON_ACCOUNTS, details as account_details, names as accou
 pub(crate) use account_clients::AccountClients;
 pub(crate) use attendance::YOUNG;
 pub(crate) use clients::{Client, ClientLists};
-pub(crate) use cluster::{ClusterCheck, ON_CLUSTERS, all_answered, judge_clusters, scan_clusters};
-pub(crate) use consumer::{ON_CONSUMERS, SECOND_LOOK, consumer_clock, idle_ms, is_idle};
+pub(crate) use cluster::{
+    ClusterCheck, ON_CLUSTERS, all_answered, cluster_of, judge_clusters, scan_clusters,
+};
+pub(crate) use consumer::{
+    ON_CONSUMERS, SECOND_LOOK, consumer_clock, idle_ms, is_idle, unprocessed,
+};
 pub(crate) use counter::{Counter, HOUR_MS, PER_HOUR, Trouble};
 pub(crate) use ended::Ended;
 pub(crate) use entries::{Entity, Entries, Seen, ToldRow};
-pub(crate) use expiry::{CRITICAL_WITHIN, EXPIRING_WITHIN, URGENT_WITHIN, urgency};
+pub(crate) use expiry::{CRITICAL_WITHIN, EXPIRING_WITHIN, URGENT_WITHIN, urgency, valid_until};
 pub(crate) use gateway::ON_GATEWAYS;
 pub(crate) use group::{Grouped, Silent};
 pub(crate) use hidden::Hidden;
@@ -74,7 +78,7 @@ pub(crate) use member::SILENT_AFTER;
 pub(crate) use meta::{MetaMember, ON_META_GROUPS};
 pub(crate) use outcome::{Bad, Judged, Outcome, report};
 pub(crate) use process::scan_processes;
-pub(crate) use programs::{Measured, Programs};
+pub(crate) use programs::{Measured, Programs, client_named};
 pub(crate) use quorum::{Lead, explained, lost_quorum, quorum, silence, silent_member};
 pub(crate) use routes::{Mesh, ON_ROUTES, Pair, RouteCheck, scan_routes};
 pub(crate) use rows::{scan, scan_both};

@@ -52,8 +52,9 @@ fn pointers(value: &Value, at: &str, all: &mut Vec<String>) {
     };
     // The thresholds are many and alike.
     for (name, value) in below.into_iter().take(if at == "/parameters" { 2 } else { usize::MAX }) {
-        all.push(format!("{at}/{name}"));
-        pointers(value, &format!("{at}/{name}"), all);
+        let pointer = format!("{at}/{}", name.replace('~', "~0").replace('/', "~1"));
+        pointers(value, &pointer, all);
+        all.push(pointer);
     }
 }
 
@@ -173,7 +174,7 @@ fn every_field_may_hold_the_worst_that_is_accepted() {
     SAMPLES.par_iter().for_each(|sample| {
         let mut report = sample.report.clone();
         for pointer in sample.fields.iter().map(|alike| &alike[0]) {
-            let before = report.pointer(pointer).unwrap().clone();
+            let Some(before) = report.pointer(pointer).cloned() else { continue };
             let worst = match before {
                 Value::String(_) => &texts[..],
                 Value::Number(_) => &numbers[..],

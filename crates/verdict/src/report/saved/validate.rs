@@ -115,6 +115,7 @@ impl Epochs {
         self.coverage(system)?;
         self.histories(system)?;
         system.overview.epoch.iter().try_for_each(|epoch| self.epoch(*epoch))?;
+        counts(system.topology.iter().map(|topology| topology.more_leaf_nodes))?;
         system.tables.iter().try_for_each(|tables| self.tables(tables))
     }
 

@@ -171,7 +171,7 @@ pub fn with_every_name(fixture: &str, text: &str) -> Report {
         if let Subject::Stream { stream, account, .. } = &mut row.subject {
             (*stream, *account) = (text.into(), text.into());
         }
-        row.values.replicas.iter_mut().for_each(|replica| replica.server = text.to_owned());
+        row.values.replicas.iter_mut().for_each(|replica| text.clone_into(&mut replica.server));
     }
     report
 }

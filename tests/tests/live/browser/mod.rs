@@ -54,12 +54,14 @@ fn run(tests: &str) -> Output {
     for fixture in PAGES.into_iter().chain(WITH_FIGURES).filter(|page| is_opened(page)) {
         write_page(fixture, folder.path(), checks);
     }
-    let made_up: [(&str, fn() -> Report); 2] =
-        [("large", largest), ("every-name", || with_every_name("owners-limits", &hostile()))];
-    for (name, report) in made_up.into_iter().filter(|(name, _)| is_opened(name)) {
-        std::fs::write(folder.path().join(format!("{name}.html")), html::render(&report()))
-            .unwrap();
-    }
+    let write = |name: &str, report: &dyn Fn() -> Report| {
+        if is_opened(name) {
+            let page = folder.path().join(format!("{name}.html"));
+            std::fs::write(page, html::render(&report())).unwrap();
+        }
+    };
+    write("large", &largest);
+    write("every-name", &|| with_every_name("owners-limits", &hostile()));
     let mut command = Command::new(playwright().unwrap());
     command.arg("-c").arg(SCRIPT).arg(chromium().unwrap()).arg(folder.path()).arg(tests);
     command.arg(workspace_root().join("tests/pictures"));

@@ -413,10 +413,11 @@ def test_pictures_are_as_accepted(browser):
             shot = page.screenshot()
             page.close()
             accepted = PICTURES / f"{name}-{mode}.png"
+            # Both pictures shrink in the same two steps, because each step picks other pixels.
+            small, _ = scale.evaluate(SMALL, [data_url(shot), 480, 300])
             if ACCEPT:
-                small, _ = scale.evaluate(SMALL, [data_url(shot), 480, 300])
                 accepted.write_bytes(base64.b64decode(small.split(",")[1]))
-            _, now = scale.evaluate(SMALL, [data_url(shot), 48, 30])
+            _, now = scale.evaluate(SMALL, [small, 48, 30])
             _, before = scale.evaluate(SMALL, [data_url(accepted.read_bytes()), 48, 30])
             difference = sum(abs(a - b) for a, b in zip(now, before)) / len(now)
             if difference > 5:

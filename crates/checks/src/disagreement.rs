@@ -25,6 +25,7 @@ use nats_hindsight_model::clusters::Cluster;
 use nats_hindsight_model::order::Order as _;
 use smol_str::SmolStr;
 
+use crate::report::Sentence;
 use crate::verdict::{EpochContext, Phrase, millis_between};
 
 /// What is remembered of a group since its members last agreed.
@@ -96,6 +97,26 @@ pub(crate) fn beside<T: AsRef<str>>(sides: &[T]) -> Phrase {
     match sides {
         [one, other] => Phrase::default().name(one.as_ref()).text(" beside ").name(other.as_ref()),
         all => Phrase::from(format!("{} versions at once", all.len())),
+    }
+}
+
+/// Which servers have which value, from sides that are sorted by size, the largest first. The sentence begins with the
+/// exceptions: `2.10.25 on a5, 2.14.6 on 4 servers`.
+pub(crate) fn who_has_what<V: AsRef<str>>(sides: &[(V, Vec<&str>)]) -> Sentence {
+    const SHOWN: usize = 3;
+    let mut all = Sentence::default();
+    for (rank, (value, servers)) in sides.iter().enumerate().take(SHOWN).rev() {
+        let comma = if all.is_empty() { "" } else { ", " };
+        all = all.text(comma).name(value.as_ref()).text(" on ");
+        all = if rank == 0 && servers.len() > SHOWN {
+            all.text(&format!("{} servers", servers.len()))
+        } else {
+            all.names(servers, SHOWN - 1)
+        };
+    }
+    match sides.len().saturating_sub(SHOWN) {
+        0 => all,
+        more => all.text(&format!(", and {more} more")),
     }
 }
 
@@ -195,15 +216,15 @@ impl<V> Disagreement<V> {
         Some(left)
     }
 
-    /// How members went, in words. One that was silent before it went was cut off.
+    /// How members went, in words. One that did not answer before it went stopped responding.
     pub(crate) fn how_they_left(&self, left: &[&SmolStr]) -> String {
-        let named = |was_silent: bool| {
+        let named = |(was_silent, how): (bool, &str)| {
             let seats = left.iter().filter(|seat| self.silent.contains(**seat) == was_silent);
-            seats.map(|seat| seat.as_str()).collect::<Vec<_>>().join(", ")
+            let names: Vec<&str> = seats.map(|seat| seat.as_str()).collect();
+            (!names.is_empty()).then(|| format!("{} {how}", names.join(", ")))
         };
-        let parts = [("cut off: ", named(true)), ("left or cut off: ", named(false))];
-        let parts = parts.iter().filter(|(_, names)| !names.is_empty());
-        parts.map(|(how, names)| format!("{how}{names}")).collect::<Vec<_>>().join("; ")
+        let ways = [(true, "stopped responding"), (false, "left or became unreachable")];
+        ways.into_iter().filter_map(named).collect::<Vec<_>>().join("; ")
     }
 
     /// All members agree: what led to a difference counts from here on.
@@ -280,6 +301,18 @@ mod tests {
     }
 
     #[test]
+    fn exceptions_are_named_first_and_a_large_majority_is_counted() {
+        let mut sides = vec![("new", vec!["a1", "a2", "a3", "a4"]), ("old", vec!["a5"])];
+        assert_eq!(who_has_what(&sides).to_string(), "old on a5, new on 4 servers");
+        sides[0].1.truncate(2);
+        sides.extend([("x", vec!["a6"]), ("y", vec!["a7"])]);
+        assert_eq!(
+            who_has_what(&sides).to_string(),
+            "x on a6, old on a5, new on a1 and a2, and 1 more"
+        );
+    }
+
+    #[test]
     fn a_difference_lasts_since_the_younger_side_came() {
         assert_eq!(differed_for_ms(vec![90 * DAY, 41 * DAY], None, None, at(0)), Some(41 * DAY));
         assert_eq!(differed_for_ms(vec![90 * DAY], None, None, at(0)), None);
@@ -331,7 +364,10 @@ mod tests {
         group.differ(seats(["a1", "a2", "a3"], 1));
         group.silent.insert("a3".into());
         let left = group.leavers(|seat, value| (seat == "a1").then_some(*value == 1)).unwrap();
-        assert_eq!(group.how_they_left(&left), "cut off: a3; left or cut off: a2");
+        assert_eq!(
+            group.how_they_left(&left),
+            "a3 stopped responding; a2 left or became unreachable"
+        );
         assert_eq!(group.leavers(|seat, _| (seat == "a1").then_some(false)), None);
     }
 }

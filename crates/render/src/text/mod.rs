@@ -5,6 +5,7 @@ mod checked;
 mod details;
 mod files;
 mod finding;
+mod grid;
 mod head;
 mod ledger;
 mod matrix;
@@ -20,6 +21,7 @@ mod timeline;
 use std::collections::BTreeMap;
 
 pub use overview::{first_screen, overview};
+pub use grid::grid;
 pub use survey::survey;
 
 use crate::subject;

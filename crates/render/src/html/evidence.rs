@@ -98,7 +98,7 @@ fn evidence(page: &Page<'_>, finding: &Finding) -> Markup {
         table {
             @for fact in &finding.evidence[..shown] {
                 tr {
-                    td { (plain::shown(&label(&fact.name))) }
+                    td { (plain::shown(&fact.name)) }
                     td { b { (value(&fact.name, &fact.value)) } }
                     td { (plain::shown(&fact.endpoint)) " of " (name(&fact.source)) }
                     td {

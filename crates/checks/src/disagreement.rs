@@ -26,7 +26,7 @@ use nats_hindsight_model::order::Order as _;
 use smol_str::SmolStr;
 
 use crate::report::Sentence;
-use crate::verdict::{EpochContext, Phrase, millis_between};
+use crate::verdict::{EpochContext, millis_between};
 
 /// What is remembered of a group since its members last agreed.
 #[derive(Debug, Default)]
@@ -80,23 +80,6 @@ impl Stage {
             Self::Standing => standing,
             Self::Unknown => "unknown",
         }
-    }
-
-    /// For the short sentence of a finding.
-    pub(crate) const fn in_a_word(self) -> &'static str {
-        match self {
-            Self::Rolling => "rolling",
-            Self::Standing => "stalled",
-            Self::Unknown => "rolling or stalled",
-        }
-    }
-}
-
-/// What the sides have, the larger side first: `1.2.0 beside 1.3.0`.
-pub(crate) fn beside<T: AsRef<str>>(sides: &[T]) -> Phrase {
-    match sides {
-        [one, other] => Phrase::default().name(one.as_ref()).text(" beside ").name(other.as_ref()),
-        all => Phrase::from(format!("{} versions at once", all.len())),
     }
 }
 

@@ -97,12 +97,6 @@ impl Trouble {
         format!("{}{since}", quantity(self.total, one, many))
     }
 
-    /// `7 since the epoch before`.
-    pub(crate) fn in_words(self) -> String {
-        let since = if self.since_start { "its start" } else { "the epoch before" };
-        format!("{} since {since}", self.count)
-    }
-
     /// Adds the number to the finding. Nobody knows when it happened if that is since the start, so
     /// the finding is info then.
     pub(crate) fn count_in(self, bad: Bad) -> Bad {

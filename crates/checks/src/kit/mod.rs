@@ -59,7 +59,9 @@ pub(crate) use clients::{Client, ClientLists};
 pub(crate) use cluster::{
     ClusterCheck, ON_CLUSTERS, all_answered, cluster_of, judge_clusters, scan_clusters,
 };
-pub(crate) use consumer::{ON_CONSUMERS, SECOND_LOOK, consumer_clock, idle_ms, is_idle, unprocessed};
+pub(crate) use consumer::{
+    ON_CONSUMERS, SECOND_LOOK, consumer_clock, idle_ms, is_idle, unprocessed,
+};
 pub(crate) use counter::{Counter, HOUR_MS, PER_HOUR, Trouble};
 pub(crate) use ended::Ended;
 pub(crate) use entries::{Entity, Entries, Seen, ToldRow};

@@ -1,5 +1,7 @@
 //! The two questions about every Raft group: is a member silent, and are enough left to decide?
 
+use std::sync::Arc;
+
 use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_model::rows::tables::Peer as _;
 use serde_json::{Value, json};
@@ -12,7 +14,9 @@ use super::hidden::Hidden;
 use super::member::Member;
 use super::{Bad, Judged, Outcome};
 use crate::report::{Severity, Subject, rfc3339};
-use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Suspicion, Verb, millis_between};
+use crate::verdict::{
+    Claim, Command, Judging, Phrase, Reading, Reason, Suspicion, Verb, millis_between,
+};
 use crate::words::duration_ms;
 
 /// Elections take up to ten seconds. A group that has no leader for longer is in trouble.
@@ -121,10 +125,17 @@ pub(crate) fn silent_member<T: Grouped>(
     if group.size < 2 {
         return Ok(Outcome::NotApplicable);
     }
+    measure::<T>(seen.subject(), (group.heard, group.needed), at);
     if group.silent.is_empty() {
         return Ok(Outcome::Ok);
     }
     silence(group, seen, at).into()
+}
+
+/// Notes how many members are online, and how many make a quorum.
+fn measure<T: Grouped>(group: &Arc<Subject>, (online, needed): (u64, u64), at: &Judging<'_>) {
+    let name = if T::MEMBER == "peer" { "peers online" } else { "replicas online" };
+    at.measure(group, Reading::count(name, online).limit("quorum", needed));
 }
 
 /// The members that a report of the `nats` tool marks with `!`, which means offline or not current.
@@ -168,6 +179,7 @@ pub(crate) fn silence<T: Grouped>(group: Group, seen: &Seen<'_, T>, at: &Judging
     let severity = if passing { Severity::Info } else { Severity::Warning };
     let spare = group.heard.saturating_sub(group.needed);
     let margin = match spare {
+        _ if group.heard < group.needed => "that is no quorum".to_owned(),
         0 => "one more failure loses quorum".to_owned(),
         _ => format!("{} more failures lose quorum", spare + 1),
     };
@@ -254,6 +266,7 @@ pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judgi
     let hidden = match lead.group(seen, at) {
         Ok(group) => {
             lead.members = named.collect();
+            measure::<T>(seen.subject(), (group.heard, group.needed), at);
             if group.heard >= group.needed {
                 return Ok(Outcome::Ok);
             }
@@ -279,6 +292,7 @@ pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judgi
     // Those that nobody has ever seen may be out of sight of this recording.
     if size.saturating_sub(gone.len() as u64) < needed {
         let counts = (known - gone.len() as u64, size, needed);
+        measure::<T>(seen.subject(), (counts.0, needed), at);
         return lost::<T>(&gone, counts, seen.attendance(), at).into();
     }
     let (unseen, is_new) = (size - known, T::is_new(seen));
@@ -322,6 +336,7 @@ pub(crate) fn lost_quorum<T: Grouped>(
     let (size, members) = (lead.members.len() as u64, &lead.members);
     let (alive, needed) = (size.saturating_sub(gone.len() as u64), size / 2 + 1);
     if alive < needed && size > 0 {
+        measure::<T>(&Arc::new(subject.clone()), (alive, needed), at);
         return lost::<T>(&gone, (alive, size, needed), attendance, at).into();
     }
     let by: Vec<Subject> = members

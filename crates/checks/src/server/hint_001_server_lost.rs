@@ -2,6 +2,7 @@
 
 mod loss;
 mod replacements;
+mod visitors;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,6 +18,7 @@ use smol_str::SmolStr;
 
 use self::loss::Loss;
 use self::replacements::{Replacements, SeatKey};
+use self::visitors::Visitors;
 use crate::check::{Check, Follow, Scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -56,6 +58,7 @@ struct State {
     replacements: Replacements,
     /// Members that entered lame duck mode, until they answer again.
     lame_ducks: BTreeSet<SeatKey>,
+    visitors: Visitors,
 }
 
 /// What became of a member.
@@ -117,6 +120,7 @@ impl Follow for ServerLost {
         state.farewells.next_epoch(&facts.events, out.context.epoch);
         for cluster in &clusters.all {
             state.replacements.observe(cluster, census);
+            state.visitors.observe(cluster, census, out.context.time);
             state.note_lame_ducks(cluster, census);
             state.judge_cluster(cluster, census, out);
             state.replacements.remember(cluster);
@@ -173,7 +177,8 @@ impl State {
         let evidence = evidence(self, cluster, member, census);
         let gone_ms = member.last_seen.map_or(0, |seen| millis_between(seen, out.context.time));
         let long_gone = gone_ms > out.settings.millis(&LONG_GONE);
-        let loss = Loss { kind, replaced_by, notice, member, named_by };
+        let visited = self.visitors.has(cluster, member).then_some(&cluster.key);
+        let loss = Loss { kind, replaced_by, notice, member, named_by, visited };
         out.finding(subject, loss.draft(long_gone, evidence));
     }
 

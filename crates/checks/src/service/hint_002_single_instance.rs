@@ -237,25 +237,21 @@ impl Alone<'_> {
     fn claim(&self) -> Claim {
         let server = self.instance.connection.as_ref().map(|c| server_name(&c.server, self.facts));
         let count = match &self.history.more {
-            Some((_, ids)) => Phrase::from(format!("1 of {} instances left", ids.len())),
-            None => Phrase::from("a single instance"),
+            Some((_, ids)) => Phrase::from(format!("1 of {} left ", ids.len())),
+            None => Phrase::default(),
         };
         let detail = match (server, self.leaf()) {
-            (Some(server), _) => count.text(" on ").name(&server),
-            (None, Some(leaf)) => count.text(" behind leaf node ").name(leaf),
-            (None, None) => count,
+            (Some(server), _) => count.text("on ").name(&server),
+            (None, Some(leaf)) => count.text("behind leaf node ").name(leaf),
+            (None, None) => Phrase::default(),
         };
         let step = Phrase::from("consider running a second instance of ")
             .subject()
             .text(" on another host, so that a restart is not an outage");
-        Claim::new(
-            Verb::state("could use", "could use", "could have used"),
-            "a second instance",
-            step,
-        )
-        .run(Command::new("nats service list {service}"))
-        .detail(detail)
-        .concluded("one instance responds, and no server lists a connection of another one")
+        Claim::new(Verb::HAVE, "a single instance", step)
+            .run(Command::new("nats service list {service}"))
+            .detail(detail)
+            .concluded("one instance responds, and no server lists a connection of another one")
     }
 
     /// The leaf node whose connection lists it, if nothing else does.

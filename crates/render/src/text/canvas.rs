@@ -160,7 +160,7 @@ pub(super) fn wrap(text: &str, columns: usize) -> Vec<String> {
     let mut lines = Vec::new();
     let mut line = String::new();
     let mut used = 0;
-    for word in text.split(' ').flat_map(|word| pieces(word, columns)) {
+    for word in words(text).iter().flat_map(|word| pieces(word, columns)) {
         let width = plain::width(&word);
         if used > 0 && used + 1 + width > columns {
             lines.push(std::mem::take(&mut line));
@@ -177,6 +177,21 @@ pub(super) fn wrap(text: &str, columns: usize) -> Vec<String> {
         lines.push(line);
     }
     lines
+}
+
+/// The words of a text. `95 %` and `ORDERS > billing` are one word each.
+fn words(text: &str) -> Vec<String> {
+    let mut words: Vec<String> = Vec::new();
+    for word in text.split(' ').filter(|word| !word.is_empty()) {
+        match words.last_mut() {
+            Some(last) if word.starts_with('%') || word == ">" || last.ends_with(" >") => {
+                last.push(' ');
+                last.push_str(word);
+            }
+            _ => words.push(word.to_owned()),
+        }
+    }
+    words
 }
 
 /// A word as it is shown, in pieces of at most `columns`.

@@ -12,6 +12,7 @@ mod matrix;
 mod not_known;
 mod overview;
 mod problems;
+mod rows;
 mod story;
 mod streams;
 mod survey;
@@ -20,8 +21,8 @@ mod timeline;
 
 use std::collections::BTreeMap;
 
-pub use overview::{first_screen, overview};
 pub use grid::grid;
+pub use overview::{first_screen, overview};
 pub use survey::survey;
 
 use crate::subject;

@@ -1,21 +1,13 @@
 //! The first screen: the story, and one row for each finding.
 
 use super::canvas::{COLUMNS, Canvas, Tone, wrap};
+use super::rows::{draw_events, letter};
 use super::{files, head, problems, story};
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{
-    Event, EventRow, Line, Mark, Report, Severity, SystemReport,
-};
-use nats_hindsight_analyzer::words::severities;
+use nats_hindsight_analyzer::report::{Line, Report, Severity, SystemReport};
 
 /// Lines of a screen. Rows of findings that do not fit are counted.
 const LINES: usize = 40;
-/// Fewest rows that are shown.
-const LEAST: usize = 3;
-/// Most rows that are only worth knowing.
-const INFOS: usize = 6;
-/// Most rows below the cause of an event.
-const EFFECTS: usize = 6;
 /// Most systems listed. Further ones are counted.
 const SYSTEMS: usize = 30;
 /// With more systems than this, each has one line.
@@ -77,156 +69,6 @@ fn footer(report: &Report, system: &SystemReport) -> String {
     let Some(event) = system.events.first() else { return text };
     let id: String = event.root.chars().take(report.id_length()).collect();
     format!("{text} Details: --finding {id}, or --full.")
-}
-
-/// A row of the overview.
-struct Row<'a> {
-    id: &'a str,
-    line: &'a Line,
-    is_effect: bool,
-    says: String,
-    when: String,
-}
-
-impl<'a> Row<'a> {
-    fn of(EventRow { ids, line, is_effect }: EventRow<'a>, system: &SystemReport) -> Self {
-        let times = if line.times > 1 { format!(" ×{}", line.times) } else { String::new() };
-        let id = ids.first().map_or("", String::as_str);
-        let when = crate::overview::when(line, system, |time| format!("≤{time}"));
-        Self { id, line, is_effect, says: format!("{}{times}", line.says), when }
-    }
-}
-
-/// Columns of the parts of a row.
-struct Widths {
-    id: usize,
-    says: usize,
-    marks: usize,
-}
-
-impl Widths {
-    /// The sentences get what they need, and the timeline what they leave: a seventh of the line, or more.
-    fn of(rows: &[Row<'_>], id: usize, epochs: usize, columns: usize) -> Self {
-        let when = rows.iter().map(|row| plain::width(&row.when)).max().unwrap_or(0);
-        let room = columns.saturating_sub(id + " W  ".len() + "  ".len() + "  ".len() + when);
-        let epochs = if epochs < 2 { 0 } else { epochs };
-        let says = rows.iter().map(|row| plain::width(&row.says) + row.indent()).max().unwrap_or(0);
-        let says = says.min(room.saturating_sub(epochs.min(columns / 7)));
-        // Lines that had to be wrapped may need less.
-        let wrapped = |row: &Row<'_>| {
-            let lines = wrap(&row.says, says.saturating_sub(row.indent()));
-            lines.iter().map(|line| plain::width(line) + row.indent()).max().unwrap_or(0)
-        };
-        let says = rows.iter().map(wrapped).max().unwrap_or(0);
-        Self { id, says, marks: epochs.min(room.saturating_sub(says)) }
-    }
-}
-
-/// Draws rows as long as the page has no more than so many lines, and counts the others.
-fn draw_events(canvas: &mut Canvas, report: &Report, system: &SystemReport, lines: usize) {
-    let rows = system.events.iter().flat_map(Event::each_row);
-    let rows: Vec<Row<'_>> = rows.map(|row| Row::of(row, system)).collect();
-    let widths = Widths::of(&rows, report.id_length(), system.epochs.len(), canvas.columns());
-    let mut left = Vec::new();
-    let (mut infos, mut effects, mut is_full) = (0, 0, false);
-    let mut drawn = Vec::new();
-    for row in &rows {
-        let severity = row.line.severity;
-        infos += usize::from(severity == Severity::Info);
-        effects = if row.is_effect { effects + 1 } else { 0 };
-        let says = wrap(&row.says, widths.says.saturating_sub(row.indent()));
-        // One line is for the number of those that are left out. A long story does not crowd out all rows.
-        is_full |= canvas.lines() + says.len() >= lines && drawn.len() >= LEAST;
-        if is_full || effects > EFFECTS || (severity == Severity::Info && infos > INFOS) {
-            left.push(severity);
-        } else {
-            row.draw(canvas, &widths, &says);
-            drawn.push(row);
-        }
-    }
-    if !left.is_empty() {
-        canvas.paragraph(0, &format!("… and {} more: --full", severities(&left)));
-    }
-    canvas.wrapped(0, Tone::Faint, &legend(&drawn, &widths));
-}
-
-/// What the signs in these rows mean.
-fn legend(rows: &[&Row<'_>], widths: &Widths) -> String {
-    let marks: String = rows.iter().map(|row| timeline(&row.line.marks, widths.marks)).collect();
-    let has = |sign: char| {
-        marks.contains(sign) || rows.iter().any(|row| letter(row.line.severity) == sign)
-    };
-    let signs = [
-        (has('C'), "C critical"),
-        (has('W'), "W warning"),
-        (has('i'), "i info"),
-        (has('.'), ". ok"),
-        (has('?'), "? unknown"),
-        (rows.iter().any(|row| row.is_effect), "└ effect"),
-        (rows.iter().any(|row| row.when.contains('≤')), "≤ or earlier"),
-        (rows.iter().any(|row| row.line.times > 1), "× times"),
-    ];
-    let used: Vec<&str> =
-        signs.iter().filter(|(is_used, _)| *is_used).map(|(_, sign)| *sign).collect();
-    used.join(", ")
-}
-
-impl Row<'_> {
-    /// Columns before its sentence.
-    fn indent(&self) -> usize {
-        if self.is_effect { 2 } else { 0 }
-    }
-
-    fn draw(&self, canvas: &mut Canvas, widths: &Widths, says: &[String]) {
-        let id: String = self.id.chars().take(widths.id).collect();
-        let letter = letter(self.line.severity).to_string();
-        let first = says.first().map_or("", String::as_str);
-        let branch = if self.is_effect { "└ " } else { "" };
-        let mut pieces = vec![
-            (Tone::Faint, format!("{id} ")),
-            (Tone::Of(self.line.severity), letter),
-            (Tone::Plain, format!("  {}  ", plain::pad(&format!("{branch}{first}"), widths.says))),
-        ];
-        if widths.marks > 0 {
-            let marks = plain::pad(&timeline(&self.line.marks, widths.marks), widths.marks);
-            pieces.push((Tone::Plain, marks + "  "));
-        }
-        if !self.when.is_empty() {
-            pieces.push((Tone::Faint, self.when.clone()));
-        }
-        let pieces: Vec<(Tone, &str)> =
-            pieces.iter().map(|(tone, text)| (*tone, text.as_str())).collect();
-        canvas.line(0, &pieces);
-        for further in says.iter().skip(1) {
-            canvas.line(widths.id + " W  ".len() + self.indent(), &[(Tone::Plain, further)]);
-        }
-    }
-}
-
-const fn letter(severity: Severity) -> char {
-    match severity {
-        Severity::Critical => 'C',
-        Severity::Warning => 'W',
-        Severity::Info => 'i',
-    }
-}
-
-/// One character for one epoch, or for several of which it shows the worst.
-fn timeline(marks: &[Mark], columns: usize) -> String {
-    let Some(last) = marks.last().filter(|_| columns > 0) else { return String::new() };
-    let step = (last.1 + 1).div_ceil(columns);
-    let rank = |mark: &Mark| match mark.2 {
-        "critical" => (4, 'C'),
-        "warning" => (3, 'W'),
-        "info" => (2, 'i'),
-        "unknown" => (1, '?'),
-        _ => (0, '.'),
-    };
-    let worst = |from: usize| {
-        let here = marks.iter().filter(|mark| mark.0 < from + step && mark.1 >= from);
-        here.map(rank).max().map_or('.', |(_, character)| character)
-    };
-    (0..=last.1).step_by(step).map(worst).collect()
 }
 
 /// The headline of each system, the worst first.

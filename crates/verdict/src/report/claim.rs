@@ -223,7 +223,7 @@ impl Claim {
         if self.causes == earlier.causes {
             return self;
         }
-        if self.causes.is_empty() {
+        if self.causes.is_empty() && self.what == earlier.what {
             self.detail.clone_from(&earlier.detail);
         }
         let known: BTreeSet<_> = self.causes.iter().cloned().collect();

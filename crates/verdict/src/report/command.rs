@@ -1,6 +1,7 @@
 //! Commands that steps recommend, with the names filled in and quoted for a shell.
 
 use std::fmt::Write as _;
+use std::net::SocketAddr;
 
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -129,6 +130,10 @@ impl Word {
         };
         let placeholder = template.strip_suffix('}').and_then(|rest| rest.split_once('{'));
         let (word, role) = match placeholder {
+            // A server without a name is filed under its address, which the `nats` tool does not take.
+            Some((_, "server")) if name(subject, "server")?.parse::<SocketAddr>().is_ok() => {
+                return None;
+            }
             Some((before, key)) => (format!("{before}{}", name(subject, key)?), Role::Name),
             None => (template.clone(), Role::Fixed),
         };

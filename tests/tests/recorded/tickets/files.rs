@@ -218,6 +218,11 @@ fn a_report_beside_the_recording_is_not_evidence_and_can_be_replaced() {
     for format in ["json", "html", "text", "markdown", "json"] {
         let target = format!("{format}={}", ticket.path().join(format).display());
         let ran = hindsight(&[&"analyze", &ticket.path(), &"--report", &target]);
-        assert!(ran.stdout.starts_with("No problems found"), "{format}: {}{}", ran.stdout, ran.stderr);
+        assert!(
+            ran.stdout.starts_with("No problems found"),
+            "{format}: {}{}",
+            ran.stdout,
+            ran.stderr
+        );
     }
 }

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use crate::engine::overview::advises;
 use crate::report::{Finding, Flag, Severity, Subject, TableRow};
 
 /// The checks that judge a value of a table, by the name of its field.
@@ -40,8 +41,8 @@ const OF_CONNECTIONS: &[(&str, Option<&str>)] = &[
     ("SERVER_004", Some("peak_pending")),
 ];
 
-/// Advice that is not among the checks whose codes begin with `OPT_`.
-const ADVICE: &[&str] = &["ACCOUNTS_004", "ACCOUNTS_005", "HINT_002", "HINT_011", "SKEW_003"];
+/// The check whose findings only list what other checks report.
+const LEDGER: &str = "SKEW_003";
 
 /// The findings of a system as they stood in one epoch.
 pub(super) struct Flags<'a>(BTreeMap<&'a Subject, Vec<Marked<'a>>>);
@@ -65,8 +66,7 @@ impl<'a> Flags<'a> {
         for finding in findings.iter().filter(|it| it.opened.moment.epoch <= epoch) {
             let open = finding.closed.as_ref().is_none_or(|closed| closed.moment.epoch > epoch);
             let severity = if open { finding.severity_at(epoch) } else { finding.worst_severity };
-            let is_advice = finding.code.starts_with("OPT_") || ADVICE.contains(&finding.code);
-            if severity > Severity::Info || !is_advice {
+            if !advises(finding.code, severity) && finding.code != LEDGER {
                 let flag = Flag { id: finding.id.clone(), severity, open };
                 all.entry(&finding.subject).or_default().push((finding, flag));
             }

@@ -139,8 +139,12 @@ pub(super) fn weight(event: &Event) -> (Severity, bool) {
     all.max().unwrap_or((Severity::Info, false))
 }
 
-/// Whether a finding only says what could be better.
+/// Whether the findings of a row only say what could be better.
 pub(super) fn is_advice(line: &Line) -> bool {
-    line.severity == Severity::Info
-        && (line.code.starts_with("OPT_") || ADVICE.contains(&line.code))
+    advises(line.code, line.severity)
+}
+
+/// Whether a finding of this check and severity only says what could be better.
+pub(in crate::engine) fn advises(code: &str, severity: Severity) -> bool {
+    severity == Severity::Info && (code.starts_with("OPT_") || ADVICE.contains(&code))
 }

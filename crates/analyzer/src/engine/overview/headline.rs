@@ -141,6 +141,7 @@ fn also(events: &[Told<'_>], report: &SystemReport, is_clear: bool) -> Sentence 
         (1, 1) => " There is 1 more critical problem.".to_owned(),
         (1, _) => " There is 1 more finding.".to_owned(),
         (all, 0) => format!(" There are {all} more findings."),
+        (all, _) if all == critical => format!(" There are {all} more critical problems."),
         (all, _) => format!(" There are {all} more problems, {critical} of them critical."),
     };
     joined(Sentence::from(label).then(&next.sentence()).text(".").text(&more), &calm)

@@ -28,6 +28,7 @@ mod totals;
 mod unread;
 
 pub(super) use caveat::Caveat;
+pub(super) use events::advises;
 pub(super) use histories::{Histories, Joins};
 pub(super) use names::Names;
 pub(super) use unread::Unread;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::names::Names;
 use super::steps;
-use crate::report::{Finding, Sentence, Subject};
+use crate::report::{Finding, Piece, Sentence, Subject};
 use crate::verdict::Claim;
 
 /// `end` is the time of the last epoch.
@@ -20,8 +20,16 @@ pub(super) fn complete(finding: &mut Finding, names: &Names, end: &str) {
 /// What a claim says of subjects, with its detail.
 pub(super) fn sentence(claim: &Claim, subjects: &Sentence, several: bool, over: bool) -> Sentence {
     let short = claim.short(subjects, several, over);
-    let detail = claim.detail_about(subjects, several);
-    if detail.is_empty() { short } else { short.text(": ").then(&detail) }
+    with_detail(short, &claim.detail_about(subjects, several))
+}
+
+/// A detail follows a colon, unless it only says where.
+pub(super) fn with_detail(short: Sentence, detail: &Sentence) -> Sentence {
+    match detail.pieces().first() {
+        None => short,
+        Some(Piece::Text(words)) if words.starts_with("on ") => short.text(" ").then(detail),
+        Some(_) => short.text(": ").then(detail),
+    }
 }
 
 /// What findings with the same claim say in one sentence.

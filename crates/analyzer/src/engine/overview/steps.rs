@@ -68,5 +68,5 @@ pub(super) fn look_at(subject: &Subject) -> Option<Invocation> {
         Subject::Consumer { .. } => "nats consumer info {stream} {consumer}",
         Subject::MetaGroup { .. } => "nats server report jetstream",
     };
-    Command::new(template).about(subject)
+    [template, "nats server list"].iter().find_map(|template| Command::new(template).about(subject))
 }

@@ -8,7 +8,7 @@ use nats_hindsight_model::order::Order as _;
 use super::causes::offline_servers;
 use super::events::{is_advice, weight};
 use super::names::{Names, rank};
-use super::says::{common_detail, subjects};
+use super::says::{common_detail, subjects, with_detail};
 use crate::plain::width;
 use crate::report::{Event, Finding, Sentence, Severity, Subject, SystemReport};
 
@@ -67,10 +67,7 @@ impl<'a> Clause<'a> {
     pub(super) fn long(&self) -> Sentence {
         let named = self.named();
         let short = self.first().claim.short(&named, self.findings.len() > 1, self.is_over());
-        match common_detail(&self.findings, &named) {
-            Some(detail) => short.text(": ").then(&detail),
-            None => short,
-        }
+        with_detail(short, &common_detail(&self.findings, &named).unwrap_or_default())
     }
 }
 
@@ -117,7 +114,7 @@ impl<'a> Told<'a> {
             let newest = newest.map(|finding| (row.line.severity, finding));
             if !row.is_effect {
                 causes.extend(newest);
-            } else if row.line.severity > Severity::Info || severity == Severity::Info {
+            } else if row.line.severity > Severity::Info {
                 effects.extend(newest);
             }
         }

@@ -18,6 +18,8 @@ pub(super) struct Loss<'a> {
     pub(super) member: &'a Member,
     /// Servers that still list it.
     pub(super) named_by: Vec<SmolStr>,
+    /// Its cluster, if it had only just joined it with a version of its own.
+    pub(super) visited: Option<&'a SmolStr>,
 }
 
 impl Loss<'_> {
@@ -42,7 +44,22 @@ impl Loss<'_> {
             return Claim::new(Verb::BE, Phrase::from("replaced by ").name(by), check).run(list());
         }
         let log = Phrase::from("to find the cause, read the server log of ").subject();
-        self.state().run(list()).afterwards(log)
+        let visit = self.visited.filter(|_| self.kind == "lost").map(|cluster| self.visit(cluster));
+        visit.unwrap_or_else(|| self.state()).run(list()).afterwards(log)
+    }
+
+    fn visit(&self, cluster: &str) -> Claim {
+        let what = Phrase::from("cluster ").name(cluster).text(" and left again");
+        let step =
+            Phrase::from("check whether ").subject().text(" belongs in cluster ").name(cluster);
+        let version = self.member.version.as_deref().unwrap_or_default();
+        Claim::new(
+            Verb::state("joined", "joined", "joined"),
+            what,
+            step.text(". If so, read the server log"),
+        )
+        .at_that_time()
+        .detail(Phrase::from("version ").name(version).text(", unlike its peers"))
     }
 
     fn state(&self) -> Claim {

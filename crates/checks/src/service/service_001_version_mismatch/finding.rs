@@ -84,7 +84,7 @@ fn claim(facets: &Facets<'_>, origin: &Origin) -> Claim {
         }
     };
     let stage = match (origin.stage, origin.shape) {
-        (Stage::Rolling, _) => " (rollout in progress)",
+        (Stage::Rolling, _) => " (during a rollout)",
         (_, Some("canary")) => " (canary or stalled rollout)",
         (_, Some("stalled_rollout")) => " (rollout stalled)",
         (_, Some(_)) => " (no rollout in progress)",

@@ -145,7 +145,7 @@ fn not_current<T: Grouped>(seen: &Seen<'_, T>) -> Option<Suspicion> {
     let names: Vec<SmolStr> = marked.filter_map(|row| row.get(T::Peer::NAME).ok()).collect();
     let what = if names.len() == 1 { "a replica that is" } else { "replicas that are" };
     let what = Phrase::from(format!("{what} offline or not current on ")).names(&names);
-    let proof = "`nats stream info` and `nats consumer info` show when each replica was last seen, and its lag";
+    let proof = "check when each replica was last seen, and its lag";
     (!names.is_empty()).then(|| Suspicion::new(Verb::HAVE, what, proof))
 }
 
@@ -167,8 +167,7 @@ fn leaderless<T: Grouped>(seen: &Seen<'_, T>) -> Suspicion {
         1 => Phrase::from("no leader, and ").names(&unseen).text(" is not seen"),
         _ => Phrase::from("no leader, and ").names(&unseen).text(" are not seen"),
     };
-    let proof = "an election takes seconds: look again in a minute, and run `nats server report jetstream` to \
-                 see which servers answer";
+    let proof = "an election takes seconds, so check again in a minute whether there is a leader";
     Suspicion::new(Verb::HAVE, what, proof)
 }
 

@@ -26,7 +26,7 @@ pub(super) fn draw(canvas: &mut Canvas, system: &SystemReport) {
     if story.cause.is_empty() {
         list(canvas, "good", story.good.iter().map(|good| good.says.to_string()));
     }
-    list(canvas, "possibly", unproven(system));
+    list(canvas, "also seen", unproven(system));
     list(canvas, "note", story.notes.iter().map(whole));
     for (at, step) in story.steps.iter().enumerate() {
         draw_step(canvas, at, step);

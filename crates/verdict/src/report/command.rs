@@ -102,7 +102,7 @@ impl Command {
         let system_account = group == "server";
         let domain = name(subject, "domain").filter(|_| JETSTREAM.contains(&group));
         words.extend(domain.map(|domain| (format!("--js-domain={domain}"), Role::Flag)));
-        let account = self.account.as_deref().or_else(|| name(subject, "account"));
+        let account = self.account.as_deref().or_else(|| real_name(subject, "account"));
         Some(Invocation {
             command: in_order(words),
             account: account.filter(|_| is_nats && !system_account).map(str::to_owned),
@@ -130,11 +130,7 @@ impl Word {
         };
         let placeholder = template.strip_suffix('}').and_then(|rest| rest.split_once('{'));
         let (word, role) = match placeholder {
-            // A server without a name is filed under its address, which the `nats` tool does not take.
-            Some((_, "server")) if name(subject, "server")?.parse::<SocketAddr>().is_ok() => {
-                return None;
-            }
-            Some((before, key)) => (format!("{before}{}", name(subject, key)?), Role::Name),
+            Some((before, key)) => (format!("{before}{}", real_name(subject, key)?), Role::Name),
             None => (template.clone(), Role::Fixed),
         };
         Some((word, if template.starts_with('-') { Role::Flag } else { role }))
@@ -161,6 +157,13 @@ impl Subject {
     pub fn named(&self, placeholder: &str) -> Option<&str> {
         name(self, placeholder)
     }
+}
+
+/// A name that the `nats` tool would know. An input that does not name something has a stand-in for it, and a server
+/// without a name is filed under its address.
+fn real_name<'a>(subject: &'a Subject, key: &str) -> Option<&'a str> {
+    let is_address = |name: &str| key == "server" && name.parse::<SocketAddr>().is_ok();
+    name(subject, key).filter(|name| !Subject::is_stand_in(name) && !is_address(name))
 }
 
 fn name<'a>(subject: &'a Subject, key: &str) -> Option<&'a str> {

@@ -113,6 +113,12 @@ impl Subject {
         }
     }
 
+    /// Whether a name only stands in for one that the input does not have.
+    #[doc(hidden)]
+    pub fn is_stand_in(name: &str) -> bool {
+        ["(unknown)", "(unnamed)"].contains(&name)
+    }
+
     /// Whether any server of the system may tell of it.
     pub(crate) const fn spans_servers(&self) -> bool {
         matches!(self, Self::Account { .. } | Self::User { .. })

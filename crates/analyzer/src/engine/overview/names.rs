@@ -67,6 +67,11 @@ impl Names {
         let kind = match subjects {
             [] => return Sentence::default(),
             [Subject::MetaGroup { domain }] if domain.is_empty() => return "the meta group".into(),
+            [only @ (Subject::Server { .. } | Subject::Cluster { .. })]
+                if Subject::is_stand_in(only.short_name()) =>
+            {
+                return format!("the {}", only.kind()).into();
+            }
             [Subject::MetaGroup { .. }, ..] => format!("the meta group{plural} of domain{plural} "),
             [Subject::Gateway { .. }, ..] => format!("the gateway{plural} to "),
             [Subject::Server { .. }, ..] => String::new(),

@@ -37,17 +37,31 @@ pub(super) fn together(findings: &[&Finding], names: &Names) -> Sentence {
     let Some(first) = findings.first() else { return Sentence::default() };
     let (named, several) = (names.of(&subjects(findings)), findings.len() > 1);
     let over = first.closed.is_some();
-    match common_detail(findings, &named) {
-        Some(_) => sentence(&first.claim, &named, several, over),
-        None => first.claim.short(&named, several, over),
-    }
+    let detail = common_detail(findings, &named).unwrap_or_default();
+    with_detail(first.claim.short(&named, several, over), &detail)
 }
 
-/// The detail of findings with the same claim, if they share it.
+/// The detail of findings with the same claim if they share it, or else the place with which it begins.
 pub(super) fn common_detail(findings: &[&Finding], named: &Sentence) -> Option<Sentence> {
-    let detail = |finding: &&Finding| finding.claim.detail_about(named, findings.len() > 1);
-    let first = findings.first().map(detail).filter(|detail| !detail.is_empty())?;
-    findings.iter().all(|finding| detail(finding) == first).then_some(first)
+    let details = || findings.iter().map(|it| it.claim.detail_about(named, findings.len() > 1));
+    common(details()).or_else(|| common(details().map(|detail| place(&detail))))
+}
+
+fn common(mut all: impl Iterator<Item = Sentence>) -> Option<Sentence> {
+    let first = all.next().filter(|first| !first.is_empty())?;
+    all.all(|other| other == first).then_some(first)
+}
+
+/// `on a3` of `on a3, last seen 15 s ago`; empty if the detail names no single place.
+fn place(detail: &Sentence) -> Sentence {
+    match detail.pieces() {
+        [Piece::Text(on), Piece::Name(name), Piece::Text(rest)]
+            if on == "on " && rest.starts_with(", ") =>
+        {
+            Sentence::from("on ").name(name)
+        }
+        _ => Sentence::default(),
+    }
 }
 
 pub(super) fn subjects<'a>(findings: &[&'a Finding]) -> Vec<&'a Subject> {

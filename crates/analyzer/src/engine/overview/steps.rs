@@ -68,5 +68,7 @@ pub(super) fn look_at(subject: &Subject) -> Option<Invocation> {
         Subject::Consumer { .. } => "nats consumer info {stream} {consumer}",
         Subject::MetaGroup { .. } => "nats server report jetstream",
     };
-    [template, "nats server list"].iter().find_map(|template| Command::new(template).about(subject))
+    let is_of_account = matches!(subject, Subject::Stream { .. } | Subject::Consumer { .. });
+    let fallback = if is_of_account { "nats stream report" } else { "nats server list" };
+    [template, fallback].iter().find_map(|template| Command::new(template).about(subject))
 }

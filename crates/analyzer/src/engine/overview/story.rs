@@ -25,7 +25,11 @@ pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
     let good = if is_healthy { good::good(report) } else { Vec::new() };
     // A note is for those who got no answer; beside an outage it only distracts.
     let has_answer = events.first().is_some_and(|lead| lead.severity > Severity::Info);
-    let notes = if has_answer { Vec::new() } else { report.overview.notes.clone() };
+    let notes = if has_answer || !report.unproven.is_empty() {
+        Vec::new()
+    } else {
+        report.overview.notes.clone()
+    };
     let story = Story { good, notes, steps, ..Story::default() };
     let Some((lead, rest)) = events.split_first().filter(|(lead, _)| !lead.is_advice) else {
         return story;

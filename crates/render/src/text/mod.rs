@@ -12,6 +12,7 @@ mod matrix;
 mod not_known;
 mod overview;
 mod problems;
+mod rows;
 mod story;
 mod streams;
 mod survey;

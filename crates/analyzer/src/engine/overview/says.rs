@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::names::Names;
 use super::steps;
-use crate::report::{Finding, Sentence, Subject};
+use crate::report::{Finding, Piece, Sentence, Subject};
 use crate::verdict::Claim;
 
 /// `end` is the time of the last epoch.
@@ -20,8 +20,16 @@ pub(super) fn complete(finding: &mut Finding, names: &Names, end: &str) {
 /// What a claim says of subjects, with its detail.
 pub(super) fn sentence(claim: &Claim, subjects: &Sentence, several: bool, over: bool) -> Sentence {
     let short = claim.short(subjects, several, over);
-    let detail = claim.detail_about(subjects, several);
-    if detail.is_empty() { short } else { short.text(": ").then(&detail) }
+    with_detail(short, &claim.detail_about(subjects, several))
+}
+
+/// A detail follows a colon, unless it only says where.
+pub(super) fn with_detail(short: Sentence, detail: &Sentence) -> Sentence {
+    match detail.pieces().first() {
+        None => short,
+        Some(Piece::Text(words)) if words.starts_with("on ") => short.text(" ").then(detail),
+        Some(_) => short.text(": ").then(detail),
+    }
 }
 
 /// What findings with the same claim say in one sentence.
@@ -29,17 +37,31 @@ pub(super) fn together(findings: &[&Finding], names: &Names) -> Sentence {
     let Some(first) = findings.first() else { return Sentence::default() };
     let (named, several) = (names.of(&subjects(findings)), findings.len() > 1);
     let over = first.closed.is_some();
-    match common_detail(findings, &named) {
-        Some(_) => sentence(&first.claim, &named, several, over),
-        None => first.claim.short(&named, several, over),
-    }
+    let detail = common_detail(findings, &named).unwrap_or_default();
+    with_detail(first.claim.short(&named, several, over), &detail)
 }
 
-/// The detail of findings with the same claim, if they share it.
+/// The detail of findings with the same claim if they share it, or else the place with which it begins.
 pub(super) fn common_detail(findings: &[&Finding], named: &Sentence) -> Option<Sentence> {
-    let detail = |finding: &&Finding| finding.claim.detail_about(named, findings.len() > 1);
-    let first = findings.first().map(detail).filter(|detail| !detail.is_empty())?;
-    findings.iter().all(|finding| detail(finding) == first).then_some(first)
+    let details = || findings.iter().map(|it| it.claim.detail_about(named, findings.len() > 1));
+    common(details()).or_else(|| common(details().map(|detail| place(&detail))))
+}
+
+fn common(mut all: impl Iterator<Item = Sentence>) -> Option<Sentence> {
+    let first = all.next().filter(|first| !first.is_empty())?;
+    all.all(|other| other == first).then_some(first)
+}
+
+/// `on a3` of `on a3, last seen 15 s ago`; empty if the detail names no single place.
+fn place(detail: &Sentence) -> Sentence {
+    match detail.pieces() {
+        [Piece::Text(on), Piece::Name(name), Piece::Text(rest)]
+            if on == "on " && rest.starts_with(", ") =>
+        {
+            Sentence::from("on ").name(name)
+        }
+        _ => Sentence::default(),
+    }
 }
 
 pub(super) fn subjects<'a>(findings: &[&'a Finding]) -> Vec<&'a Subject> {

@@ -43,7 +43,7 @@ pub enum Kind {
         code: &'static str,
         /// Its worst severity.
         severity: &'static str,
-        /// Whether it happened at one moment, like a restart. Then no entry closes it.
+        /// Whether it happened at one moment, like a restart. Its closing entry then tells a reader nothing.
         momentary: bool,
     },
     /// A finding ended.
@@ -123,7 +123,7 @@ fn of_report(system: &SystemReport) -> Vec<Happened> {
         at(&finding.opened.moment.time, finding.says.clone(), what)
     };
     let closed = |finding: &Finding| {
-        let closed = finding.closed.as_ref().filter(|_| !finding.momentary)?;
+        let closed = finding.closed.as_ref()?;
         let (code, how) = (finding.code, closed.how);
         let what = Kind::Closed { finding: finding.id.clone(), code, how };
         at(&closed.moment.time, finding.says.clone(), what)

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use clap::Args;
 use jiff::Timestamp;
-use nats_hindsight_analyzer::engine;
+use nats_hindsight_analyzer::engine::{self, Options};
 use nats_hindsight_analyzer::words::first_of;
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_settings::time::Time;
@@ -51,6 +51,23 @@ impl Selection {
     /// The selected time range.
     pub(crate) fn range(&self, intake: &Intake) -> Result<Range, CliError> {
         Bounds::options(self.from.as_ref(), self.to.as_ref()).select(&self.starts(intake)?)
+    }
+
+    /// Restricts a report to its range or to the moment `at`.
+    pub(crate) fn restrict(
+        &self,
+        at: Option<&Time>,
+        intake: &Intake,
+        options: &mut Options,
+    ) -> Result<(), CliError> {
+        if let Some(at) = at {
+            let bounds = Bounds::argument(format!("--at {at}"), None, Some(at));
+            options.at = bounds.select(&self.starts(intake)?)?.to;
+        } else if self.has_range() {
+            let range = self.range(intake)?;
+            (options.from, options.to) = (range.from, range.to);
+        }
+        Ok(())
     }
 
     /// Removes the epochs of other systems, and returns the selected time range.

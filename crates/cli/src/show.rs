@@ -1,29 +1,25 @@
 //! `hindsight show`: the servers, streams or other parts of a system at a recorded time.
 
-use std::io::{self, IsTerminal as _};
+use std::io;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Args, ValueEnum};
 use nats_hindsight::printed::{Shown, ShownTable};
-use nats_hindsight_analyzer::engine::{self, Options};
+use nats_hindsight_analyzer::engine;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::SystemReport;
 use nats_hindsight_analyzer::words::first_of;
-use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::tables::{self, Kind, Medium};
 use nats_hindsight_render::{json, text};
 use nats_hindsight_settings::Loader;
 use nats_hindsight_settings::time::Time;
 
 use crate::error::{CliError, print_message};
-use crate::output::{Color, print, print_plain, printed};
+use crate::output::{Color, columns, print, print_plain, printed};
 use crate::progress::Progress;
-use crate::range::{self, Bounds};
+use crate::selection::{self, Selection};
 use crate::sources::{self, SourceArgs};
-
-/// Columns of a line unless `COLUMNS` or the terminal says otherwise.
-const COLUMNS: usize = 80;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -47,15 +43,8 @@ pub(crate) struct ShowArgs {
     /// Show the last epoch at or before this time, instead of the last one.
     #[arg(long, value_name = "TIME", conflicts_with_all = ["from", "to"])]
     at: Option<Time>,
-    /// Mark rows only with findings that overlap the time from here on.
-    #[arg(long, value_name = "TIME")]
-    from: Option<Time>,
-    /// Show the last epoch up to this time, and mark rows with the findings up to it.
-    #[arg(long, value_name = "TIME")]
-    to: Option<Time>,
-    /// Show only this system.
-    #[arg(long, value_name = "NAME")]
-    system: Option<String>,
+    #[command(flatten)]
+    selection: Selection,
     /// Format of the table.
     #[arg(long, value_enum, default_value_t)]
     format: Format,
@@ -131,19 +120,24 @@ pub(crate) fn run(args: &ShowArgs, mut loader: Loader, color: Color) -> Result<E
         print_message("error", "found no recording that can be read; `hindsight inspect` says why");
         return Ok(ExitCode::from(3));
     }
-    select(args, &intake, &mut options)?;
+    args.selection.restrict(args.at.as_ref(), &intake, &mut options)?;
     let progress = Progress::count("judging");
     let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
     let report = engine::analyze_with_all_rows(&intake, &options, &show)?;
     drop(progress);
-    let named = |system: &&SystemReport| args.system.as_ref().is_none_or(|it| *it == system.system);
+    if let Some(name) =
+        args.selection.system.as_ref().filter(|name| !report.worst_first.contains(name))
+    {
+        return Err(selection::no_such_system(name, &report.worst_first));
+    }
+    let named = |system: &&SystemReport| args.selection.includes(&system.system);
     let (with, without): (Vec<_>, Vec<_>) =
         report.systems.iter().filter(named).partition(|system| args.table.of(system).is_some());
     let (kind, needs) = args.table.about();
     if with.is_empty() {
         let text =
             format!("the input has no data on {} at that time; it needs {needs}", kind.name());
-        let is_now = args.at.is_none() && args.to.is_none();
+        let is_now = args.at.is_none() && args.selection.to.is_none();
         print_message("error", &if is_now { text.replace(" at that time", "") } else { text });
         return Ok(ExitCode::from(3));
     }
@@ -165,32 +159,6 @@ pub(crate) fn run(args: &ShowArgs, mut loader: Loader, color: Color) -> Result<E
     Ok(ExitCode::SUCCESS)
 }
 
-/// Checks the name of the system, and sets the time that is shown.
-fn select(args: &ShowArgs, intake: &Intake, options: &mut Options) -> Result<(), CliError> {
-    let mut epochs = range::starts(intake);
-    if let Some(name) = &args.system {
-        let (_, systems) = engine::systems(intake, None)?;
-        let Some(system) = systems.iter().find(|system| system.label == *name) else {
-            let known: Vec<String> = systems.into_iter().map(|system| system.label).collect();
-            let known = first_of(&known, 10);
-            let text = format!("there is no system `{name}` in the recordings; there is {known}");
-            return Err(CliError::Usage(text));
-        };
-        epochs = system.epochs.iter().map(|(at, _)| epochs[*at]).collect();
-    }
-    let range = match &args.at {
-        Some(at) => Bounds::argument(format!("--at {at}"), None, Some(at)),
-        None => Bounds::options(args.from.as_ref(), args.to.as_ref()),
-    };
-    let range = range.select(&epochs)?;
-    if args.at.is_some() {
-        options.at = range.to;
-    } else {
-        (options.from, options.to) = (range.from, range.to);
-    }
-    Ok(())
-}
-
 fn tables_as_text(systems: &[&SystemReport], kind: Kind, style: bool, has_others: bool) -> String {
     let table = |system: &&SystemReport| {
         let tables = system.tables.as_ref()?;
@@ -203,10 +171,4 @@ fn tables_as_text(systems: &[&SystemReport], kind: Kind, style: bool, has_others
         })
     };
     systems.iter().filter_map(table).collect::<Vec<_>>().join("\n")
-}
-
-fn columns() -> usize {
-    let set = std::env::var("COLUMNS").ok().and_then(|text| text.parse().ok()).filter(|it| *it > 0);
-    let terminal = || io::stdout().is_terminal().then(terminal_size::terminal_size).flatten();
-    set.or_else(|| terminal().map(|(width, _)| usize::from(width.0))).unwrap_or(COLUMNS)
 }

@@ -72,6 +72,9 @@ pub(crate) fn run(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, C
             windows.iter().any(|(system, near)| *system == one.system && near.contains(one.time))
         });
     }
+    if !matches!(args.format, Format::Json) {
+        without_ends_of_events(&mut all);
+    }
     // Entries have the precision of a report, and a typed time may have more.
     let whole_ms = |time: Timestamp| Timestamp::from_millisecond(time.as_millisecond()).ok();
     let range = Range { from: range.from.and_then(whole_ms), ..range };
@@ -83,6 +86,19 @@ pub(crate) fn run(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, C
     print_plain(&text)?;
     say_what_was_read(&intake, all.len());
     Ok(ExitCode::SUCCESS)
+}
+
+/// An event is told once to a person. A program pairs every opened finding with its end.
+fn without_ends_of_events(all: &mut Vec<Happened>) {
+    let mut events = BTreeSet::new();
+    all.retain(|one| match &one.what {
+        Kind::Opened { finding, momentary: true, .. } => {
+            events.insert(finding.clone());
+            true
+        }
+        Kind::Closed { finding, .. } => !events.contains(finding),
+        _ => true,
+    });
 }
 
 /// An empty timeline of one epoch, or of a damaged recording, is no good news.
@@ -121,7 +137,7 @@ fn windows(
             }
             Kind::Closed { finding, .. } => {
                 if let Some(window) = windows.get_mut(&(&one.system, finding)) {
-                    window.to = Some(one.time);
+                    window.to.get_or_insert(one.time);
                 }
             }
             _ => {}

@@ -43,7 +43,7 @@ pub fn render(report: &Report) -> String {
                 ("check", finding.code),
                 ("severity", finding.severity.as_str()),
                 ("worst_severity", finding.worst_severity.as_str()),
-                ("subject", &row.subject()),
+                ("subject", &row.subject_key()),
                 ("id", &finding.id),
             ]);
             let _ = writeln!(text, "hindsight_{name}{labels} {value}");

@@ -134,6 +134,11 @@ impl Row<'_> {
         plain::shown(&subject::name(&self.finding.subject))
     }
 
+    /// The subject as programs know it, safe to show.
+    pub(super) fn subject_key(&self) -> String {
+        plain::shown(&subject::key(&self.finding.subject))
+    }
+
     /// The last time at which it was good, if the recording shows one.
     pub(super) fn good_until(&self) -> Option<&str> {
         self.finding.opened.last_good.as_ref().and_then(|moment| known(&moment.time))
@@ -181,7 +186,7 @@ impl Row<'_> {
             finding.slug,
             finding.severity.as_str(),
             finding.worst_severity.as_str(),
-            &self.subject(),
+            &self.subject_key(),
             &finding.says.to_string(),
             if finding.closed.is_none() { "true" } else { "false" },
             self.good_until().unwrap_or_default(),

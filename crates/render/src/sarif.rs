@@ -134,7 +134,7 @@ fn result(row: &Row<'_>, rule: Option<usize>, line_hash: &str) -> Value {
         },
         "properties": {
             "id": finding.id,
-            "subject": row.subject(),
+            "subject": row.subject_key(),
             "severity": finding.severity.as_str(),
             "open": finding.closed.is_none(),
             "goodUntil": row.good_until(),

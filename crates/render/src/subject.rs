@@ -34,6 +34,19 @@ pub(crate) fn name(subject: &Subject) -> String {
     }
 }
 
+/// A subject as the value of a label or a column. Programs select by it, so its words never change.
+pub(crate) fn key(subject: &Subject) -> String {
+    match subject {
+        Subject::Server { cluster, server } if cluster == server => {
+            format!("server {server} of cluster {cluster}")
+        }
+        Subject::Consumer { stream, consumer, .. } => {
+            format!("consumer {consumer} of stream {stream}")
+        }
+        _ => name(subject),
+    }
+}
+
 /// A name as it is, or a public key without its middle.
 pub(crate) fn name_or_short_key(name: &str) -> String {
     let is_base32 = |byte: u8| byte.is_ascii_uppercase() || matches!(byte, b'2'..=b'7');

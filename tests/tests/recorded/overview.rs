@@ -10,7 +10,7 @@ use nats_hindsight_render::text;
 use nats_hindsight_tests::cases::rows::set_column;
 use nats_hindsight_tests::cases::unclear;
 use nats_hindsight_tests::recording::{Recording, fixtures, open_folder, scenarios};
-use nats_hindsight_tests::verdicts::{Judged, RECORDED, SCALED, judge, judge_opened, recorded};
+use nats_hindsight_tests::verdicts::{Judged, RECORDED, SCALED, judge, judge_opened};
 
 fn findings(judged: &Judged) -> impl Iterator<Item = &Finding> {
     judged.report.systems.iter().flat_map(|system| &system.findings)

@@ -35,10 +35,10 @@ fn a_stream_whose_server_is_down_is_offline_and_not_gone() {
 fn an_event_is_told_once_and_is_neither_open_nor_cured() {
     let mut events = 0;
     for scenario in ["cluster-faults", "mirrors", "client-faults"] {
-        let timeline = printed(&format!("timeline {scenario} --format json"));
+        let timeline = printed(&format!("timeline {scenario}"));
         for event in findings(scenario).iter().filter(|one| one["momentary"] == true) {
             let id = event["id"].as_str().unwrap();
-            assert_eq!(timeline.matches(id).count(), 1, "{event}");
+            assert_eq!(timeline.matches(&format!(" {}", &id[..4])).count(), 1, "{event}");
             let text = printed(&format!("analyze {scenario} --finding {id}"));
             assert!(text.contains("\n    happened  "), "{text}");
             for label in ["began", "ended", "now", "lasting"] {

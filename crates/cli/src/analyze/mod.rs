@@ -30,7 +30,6 @@ use nats_hindsight_settings::time::Time;
 use crate::error::{CliError, print_message};
 use crate::output::{Color, print, printed};
 use crate::progress::Progress;
-use crate::range::Bounds;
 use crate::selection::Selection;
 use crate::sources::{self, SourceArgs};
 use crate::{interrupt, results};
@@ -216,7 +215,7 @@ fn read(
     saved::note_skipped(paths, &intake);
     inputs.add(results::recorded_in(&intake));
     results::protect(inputs, destinations())?;
-    select_range(args, &intake, options)?;
+    args.selection.restrict(args.at.as_ref(), &intake, options)?;
     let report = judge(&intake, options, args.writes(&[Format::Html, Format::Json]))?;
     Ok((report, changes(args, &intake, options)?))
 }
@@ -235,22 +234,6 @@ fn options(
             baseline::known(path, &options.checks, &options.settings, inputs)?;
     }
     Ok(Options { threads: args.threads.map(usize::from), ..options })
-}
-
-/// Sets the part of the recording that the report shows.
-fn select_range(
-    args: &AnalyzeArgs,
-    intake: &Intake,
-    options: &mut Options,
-) -> Result<(), CliError> {
-    if let Some(at) = &args.at {
-        let bounds = Bounds::argument(format!("--at {at}"), None, Some(at));
-        options.at = bounds.select(&args.selection.starts(intake)?)?.to;
-    } else if args.selection.has_range() {
-        let range = args.selection.range(intake)?;
-        (options.from, options.to) = (range.from, range.to);
-    }
-    Ok(())
 }
 
 fn judge(intake: &Intake, options: &Options, with_figures: bool) -> Result<Report, CliError> {

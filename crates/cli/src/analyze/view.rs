@@ -1,17 +1,13 @@
 //! What the text report shows: an overview, one finding or everything.
 
-use std::io::IsTerminal;
-
 use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::Report;
 use nats_hindsight_render::text;
 
 use super::AnalyzeArgs;
 use crate::error::CliError;
+use crate::output::columns;
 use crate::{finding_id, selection};
-
-/// Columns where there is no terminal.
-const COLUMNS: usize = 80;
 
 /// A part of the text report.
 pub(super) enum View {
@@ -54,9 +50,4 @@ pub(super) fn only_system(report: &mut Report, name: &str) -> Result<(), CliErro
     report.worst_first.retain(|system| system == name);
     report.problems.retain(|problem| problem.system.as_deref().is_none_or(|system| system == name));
     Ok(())
-}
-
-fn columns() -> usize {
-    let size = std::io::stdout().is_terminal().then(terminal_size::terminal_size).flatten();
-    size.map_or(COLUMNS, |(width, _)| usize::from(width.0))
 }

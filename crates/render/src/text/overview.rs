@@ -2,9 +2,10 @@
 
 use super::canvas::{COLUMNS, Canvas, Tone, wrap};
 use super::rows::{draw_events, letter};
-use super::{files, head, problems, story};
+use super::{files, problems, story};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Line, Report, Severity, SystemReport};
+use nats_hindsight_model::intake::REPORTED_TROUBLE;
 
 /// Lines of a screen. Rows of findings that do not fit are counted.
 const LINES: usize = 40;
@@ -25,7 +26,7 @@ pub fn overview(report: &Report, style: bool, columns: usize) -> String {
     let mut canvas = canvas();
     match report.systems.as_slice() {
         [] => {
-            head::draw(&mut canvas, report);
+            canvas.wrapped(0, Tone::Strong, &nothing_to_check(report));
             files::files(&mut canvas, &report.inputs);
         }
         [system] => {
@@ -35,6 +36,16 @@ pub fn overview(report: &Report, style: bool, columns: usize) -> String {
         systems => draw_headlines(&mut canvas, report, systems),
     }
     canvas.into_text() + &problems
+}
+
+/// The headline of an input without an epoch. An error that it quotes is then all that it says.
+fn nothing_to_check(report: &Report) -> String {
+    let nothing =
+        "Nothing could be checked, because the input has no monitoring data that can be read.";
+    match report.problems.iter().find(|problem| problem.kind == REPORTED_TROUBLE) {
+        Some(trouble) => format!("The input reports an error: {} {nothing}", trouble.text),
+        None => nothing.to_owned(),
+    }
 }
 
 /// The first screen of one system as plain text.

@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use smol_str::SmolStr;
 
 use super::subject::Subject;
 use crate::plain;
@@ -167,51 +168,43 @@ fn real_name<'a>(subject: &'a Subject, key: &str) -> Option<&'a str> {
 }
 
 fn name<'a>(subject: &'a Subject, key: &str) -> Option<&'a str> {
-    use Subject::{
-        Account, Cluster, Consumer, Gateway, LeafNode, MetaGroup, Server, Service, Stream, User,
+    let names: &[(&str, &'a SmolStr)] = match subject {
+        Subject::Cluster { cluster } => &[("cluster", cluster)],
+        Subject::Server { cluster, server } => &[("cluster", cluster), ("server", server)],
+        Subject::LeafNode { leaf } => &[("leaf", leaf)],
+        Subject::Gateway { cluster, remote } => &[("cluster", cluster), ("remote", remote)],
+        Subject::MetaGroup { domain } => &[("domain", domain)],
+        Subject::Account { account, account_id } => {
+            &[("account", account), ("account_id", account_id)]
+        }
+        Subject::Service { account, account_id, service } => {
+            &[("account", account), ("account_id", account_id), ("service", service)]
+        }
+        Subject::User { account, account_id, user, user_id } => &[
+            ("account", account),
+            ("account_id", account_id),
+            ("user", user),
+            ("user_id", user_id),
+        ],
+        Subject::Stream { account, account_id, domain, cluster, stream } => &[
+            ("account", account),
+            ("account_id", account_id),
+            ("domain", domain),
+            ("cluster", cluster),
+            ("stream", stream),
+        ],
+        Subject::Consumer { account, account_id, domain, cluster, stream, consumer } => &[
+            ("account", account),
+            ("account_id", account_id),
+            ("domain", domain),
+            ("cluster", cluster),
+            ("stream", stream),
+            ("consumer", consumer),
+        ],
+        Subject::Other => &[],
     };
-    let name = match (key, subject) {
-        (
-            "account",
-            Service { account: name, .. }
-            | User { account: name, .. }
-            | Stream { account: name, .. }
-            | Consumer { account: name, .. }
-            | Account { account: name, .. },
-        )
-        | (
-            "account_id",
-            Service { account_id: name, .. }
-            | User { account_id: name, .. }
-            | Stream { account_id: name, .. }
-            | Consumer { account_id: name, .. }
-            | Account { account_id: name, .. },
-        )
-        | (
-            "cluster",
-            Cluster { cluster: name }
-            | Server { cluster: name, .. }
-            | Gateway { cluster: name, .. }
-            | Stream { cluster: name, .. }
-            | Consumer { cluster: name, .. },
-        )
-        | (
-            "domain",
-            Stream { domain: name, .. }
-            | Consumer { domain: name, .. }
-            | MetaGroup { domain: name },
-        )
-        | ("stream", Stream { stream: name, .. } | Consumer { stream: name, .. })
-        | ("consumer", Consumer { consumer: name, .. })
-        | ("server", Server { server: name, .. })
-        | ("leaf", LeafNode { leaf: name })
-        | ("remote", Gateway { remote: name, .. })
-        | ("service", Service { service: name, .. })
-        | ("user", User { user: name, .. })
-        | ("user_id", User { user_id: name, .. }) => name,
-        _ => return None,
-    };
-    (!name.is_empty()).then_some(name)
+    let found = names.iter().find(|(known, name)| *known == key && !name.is_empty());
+    found.map(|(_, name)| name.as_str())
 }
 
 /// A command with the real names filled in.

@@ -99,10 +99,15 @@ impl Sentence {
         self
     }
 
-    /// The same with a capital first letter, unless it begins with a name.
+    /// The same with a capital first letter, unless it begins with a name or a setting such as `max_payload`.
     #[must_use]
     pub fn capitalized(&self) -> Self {
         match self.0.as_slice() {
+            [Piece::Text(text), ..]
+                if text.split(' ').next().is_some_and(|word| word.contains('_')) =>
+            {
+                self.clone()
+            }
             [Piece::Text(text), rest @ ..] => Self::from(capital(text)).with_pieces(rest),
             _ => self.clone(),
         }

@@ -12,6 +12,8 @@ use super::{
 use crate::report::Subject;
 use crate::settings::{CheckSettings, Threshold};
 
+type Readings = Vec<(Arc<Subject>, Reading)>;
+
 /// The settings of a check, the epoch under judgement, and the verdicts so far.
 #[derive(Debug)]
 pub struct Judging<'a> {
@@ -21,7 +23,7 @@ pub struct Judging<'a> {
     pub context: EpochContext,
     judgement: Judgement,
     /// Only if the report is to have curves. Checks on rows measure through a shared reference.
-    readings: Option<Mutex<Vec<(Arc<Subject>, Reading)>>>,
+    readings: Option<Mutex<Readings>>,
 }
 
 impl<'a> Judging<'a> {

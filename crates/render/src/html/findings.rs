@@ -3,7 +3,7 @@
 use maud::{Markup, html};
 
 use super::details::{self, Place};
-use super::inline::{mark, name, opening, says};
+use super::inline::{command_line, mark, name, opening, says};
 use super::{Page, bars, notes};
 use crate::{overview, subject};
 use nats_hindsight_analyzer::plain;
@@ -192,7 +192,7 @@ fn draw(page: &Page<'_>, row: &Row<'_>, in_full: usize, starts_open: bool) -> Ma
 fn first_command(findings: &[&Finding]) -> Markup {
     let mut all = findings.iter().take(1).flat_map(|finding| &finding.commands);
     let reading = all.find(|run| !run.command.is_empty() && !run.changes);
-    html! { @if let Some(run) = reading { code { (run.line()) } } }
+    html! { @if let Some(run) = reading { (command_line(run)) } }
 }
 
 /// When it happened, began or ended, short enough for its column.

@@ -68,8 +68,20 @@ pub(super) fn command(run: &Invocation) -> Markup {
         @if !run.command.is_empty() {
             p.command.changes[run.changes] {
                 small { @if run.changes { "Makes changes" } @else if is_preview { "Preview" } @else { "Check" } }
-                " " code { (run.line()) }
+                " " (command_line(run))
                 @if let Some(account) = run.run_in() { " " small { (name(&account)) } }
+            }
+        }
+    }
+}
+
+/// A command that wraps between its words, and not after the dashes of a flag.
+pub(super) fn command_line(run: &Invocation) -> Markup {
+    html! {
+        code {
+            @for (at, word) in run.line().split(' ').enumerate() {
+                @if at > 0 { " " }
+                @if word.contains('-') { span { (word) } } @else { (word) }
             }
         }
     }

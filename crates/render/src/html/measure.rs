@@ -58,6 +58,9 @@ fn trend(page: &Page<'_>, measure: &Measure) -> Option<String> {
         return (since + 1 < page.axis.epochs())
             .then(|| format!("flat since {}", page.time(*since)));
     }
+    if measure.last.0 == 0.0 {
+        return Some("back to zero".to_owned());
+    }
     let direction = if rate > 0.0 { "rising" } else { "falling" };
     if !matches!(measure.unit, Unit::Count | Unit::Bytes) {
         return Some(direction.to_owned());

@@ -1,6 +1,6 @@
 //! Prints results.
 
-use std::io;
+use std::io::{self, IsTerminal as _};
 
 use clap::ValueEnum;
 use jiff::Timestamp;

@@ -168,6 +168,7 @@ static HEALTHY: LazyLock<Value> = LazyLock::new(|| {
 /// The headline of every system says that a file was not read.
 fn without_headline(mut system: Value) -> Value {
     system["headline"].take();
+    system["story"].take();
     system
 }
 

@@ -143,7 +143,7 @@ fn rest<V>(kind: Kind, table: &Table<V>) -> Option<String> {
     let sums: Vec<String> = rest.sums.iter().rev().map(sum).collect();
     let others = counted(kind, rest.count);
     Some(match (sums.is_empty(), rest.count) {
-        (true, _) => format!("{others} more."),
+        (true, _) => format!("Not listed: {others}."),
         (false, count) => {
             let sums = Sentence::default().list(&sums, 3, |all, sum| all.text(sum));
             format!("The other {others} {} {sums}.", if count == 1 { "has" } else { "have" })

@@ -150,13 +150,13 @@ fn cid_in(path: &str) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use super::{ADVICE, FIELDS, OF_CONNECTIONS};
+    use super::{FIELDS, LEDGER, OF_CONNECTIONS};
 
     #[test]
     fn all_codes_are_those_of_checks() {
         let checks = crate::registry::all();
         let of_fields = FIELDS.iter().flat_map(|(_, codes)| *codes);
-        for code in of_fields.chain(ADVICE).chain(OF_CONNECTIONS.iter().map(|(code, _)| code)) {
+        for code in of_fields.chain([&LEDGER]).chain(OF_CONNECTIONS.iter().map(|(code, _)| code)) {
             assert!(checks.iter().any(|check| check.code == *code), "{code}");
         }
     }

@@ -45,6 +45,8 @@ pub enum Kind {
         severity: &'static str,
         /// Whether it happened at one moment, like a restart. Its closing entry then tells a reader nothing.
         momentary: bool,
+        /// Id of the finding of another check that says the same.
+        told_by: Option<String>,
     },
     /// A finding ended.
     Closed {
@@ -119,8 +121,18 @@ fn of_report(system: &SystemReport) -> Vec<Happened> {
     let opened = |finding: &Finding| {
         let (code, severity) = (finding.code, finding.worst_severity.as_str());
         let momentary = finding.momentary;
-        let what = Kind::Opened { finding: finding.id.clone(), code, severity, momentary };
-        at(&finding.opened.moment.time, finding.says.clone(), what)
+        let what = Kind::Opened {
+            finding: finding.id.clone(),
+            code,
+            severity,
+            momentary,
+            told_by: finding.told_by.clone(),
+        };
+        at(
+            &finding.opened.moment.time,
+            finding.first_said.as_ref().unwrap_or(&finding.says).clone(),
+            what,
+        )
     };
     let closed = |finding: &Finding| {
         let closed = finding.closed.as_ref()?;

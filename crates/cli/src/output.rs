@@ -117,11 +117,10 @@ fn send(mut out: impl io::Write, text: &str) -> io::Result<()> {
     out.write_all(text.as_bytes()).and_then(|()| out.flush())
 }
 
-/// Columns of a line unless `COLUMNS` or the terminal says otherwise.
+/// Columns of a line where there is no terminal.
 const COLUMNS: usize = 80;
 
 pub(crate) fn columns() -> usize {
-    let set = std::env::var("COLUMNS").ok().and_then(|text| text.parse().ok()).filter(|it| *it > 0);
-    let terminal = || io::stdout().is_terminal().then(terminal_size::terminal_size).flatten();
-    set.or_else(|| terminal().map(|(width, _)| usize::from(width.0))).unwrap_or(COLUMNS)
+    let size = io::stdout().is_terminal().then(terminal_size::terminal_size).flatten();
+    size.map_or(COLUMNS, |(width, _)| usize::from(width.0))
 }

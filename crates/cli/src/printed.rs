@@ -54,11 +54,17 @@ pub struct Shown<'a> {
 #[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ShownTable<'a> {
+    /// The table of servers.
     Servers(&'a Table<ServerValues>),
+    /// The table of streams.
     Streams(&'a Table<StreamValues>),
+    /// The table of consumers.
     Consumers(&'a Table<ConsumerValues>),
+    /// The table of accounts.
     Accounts(&'a Table<AccountValues>),
+    /// The table of connections.
     Connections(&'a Table<ConnectionValues>),
+    /// The table of services.
     Services(&'a Table<ServiceValues>),
 }
 

@@ -89,7 +89,10 @@ impl Table {
             Self::Accounts => {
                 (Kind::Accounts, "ACCOUNTZ, account statistics or JSZ with accounts=true")
             }
-            Self::Connections => (Kind::Connections, "CONNZ of all connections"),
+            Self::Connections => (
+                Kind::Connections,
+                "CONNZ of all connections, which `collect --profile full` records",
+            ),
             Self::Services => {
                 (Kind::Services, "replies to $SRV requests, or CONNZ with subscriptions")
             }
@@ -160,10 +163,17 @@ pub(crate) fn run(args: &ShowArgs, mut loader: Loader, color: Color) -> Result<E
 }
 
 fn tables_as_text(systems: &[&SystemReport], kind: Kind, style: bool, has_others: bool) -> String {
+    // Columns that do not fit are lost, so a pipe needs a way to ask for more.
+    let set = std::env::var("COLUMNS").ok().and_then(|text| text.parse().ok()).filter(|it| *it > 0);
     let table = |system: &&SystemReport| {
         let tables = system.tables.as_ref()?;
         let grid = tables::layout(tables, kind, Medium::Terminal)?;
-        let table = text::grid(&grid, &system.epochs.get(tables.epoch)?.time, style, columns());
+        let table = text::grid(
+            &grid,
+            &system.epochs.get(tables.epoch)?.time,
+            style,
+            set.unwrap_or_else(columns),
+        );
         Some(if has_others || systems.len() > 1 {
             format!("System {}\n{table}", plain::Untrusted(&system.system))
         } else {

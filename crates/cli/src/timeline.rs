@@ -73,7 +73,7 @@ pub(crate) fn run(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, C
         });
     }
     if !matches!(args.format, Format::Json) {
-        without_ends_of_events(&mut all);
+        without_repetitions(&mut all);
     }
     // Entries have the precision of a report, and a typed time may have more.
     let whole_ms = |time: Timestamp| Timestamp::from_millisecond(time.as_millisecond()).ok();
@@ -88,15 +88,17 @@ pub(crate) fn run(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, C
     Ok(ExitCode::SUCCESS)
 }
 
-/// An event is told once to a person. A program pairs every opened finding with its end.
-fn without_ends_of_events(all: &mut Vec<Happened>) {
-    let mut events = BTreeSet::new();
+/// A person is told of an event once, and not of findings that restate another. A program gets every entry.
+fn without_repetitions(all: &mut Vec<Happened>) {
+    let mut told = BTreeSet::new();
     all.retain(|one| match &one.what {
-        Kind::Opened { finding, momentary: true, .. } => {
-            events.insert(finding.clone());
-            true
+        Kind::Opened { finding, momentary, told_by, .. } => {
+            if *momentary || told_by.is_some() {
+                told.insert(finding.clone());
+            }
+            told_by.is_none()
         }
-        Kind::Closed { finding, .. } => !events.contains(finding),
+        Kind::Closed { finding, .. } => !told.contains(finding),
         _ => true,
     });
 }

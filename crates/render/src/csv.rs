@@ -1,6 +1,7 @@
 //! Findings as comma-separated values, for spreadsheets.
 
 use super::row::{FIELDS, rows};
+use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::Report;
 
 /// One line per finding, after a line with the names of the fields.
@@ -16,8 +17,9 @@ fn line(cells: &[String]) -> String {
 }
 
 /// A cell that no spreadsheet takes for a formula. Those begin with one of these characters, also
-/// behind spaces; an apostrophe in front makes them text.
+/// behind spaces; an apostrophe in front makes them text. Control characters are escaped.
 pub fn quoted(cell: &str) -> String {
+    let cell = plain::shown(cell);
     let is_formula =
         cell.trim_start().starts_with(['=', '+', '-', '@', '\t', '\r', '＝', '＋', '－', '＠']);
     let guard = if is_formula { "'" } else { "" };

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use boon::{Compiler, Schemas};
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{Finding, Moment, Report, SystemReport};
+use nats_hindsight_analyzer::report::{Event, Finding, Moment, Report, SystemReport};
 use nats_hindsight_render::{
     csv, github, html, json, jsonl, junit, markdown, prometheus, sarif, text,
 };
@@ -45,21 +45,14 @@ const OF_FINDINGS: [(&str, Entries); 6] = [
 ];
 
 /// Formats for people, with an entry for findings that read alike.
-const OF_ROWS: [(&str, Entries); 2] = [
-    ("github", |report| {
-        let text = github::render(report);
-        let findings = text.lines().filter(|line| !line.contains(" title=Not seen::"));
-        // A summary has its counts in the first line, and then an entry in each.
-        let entries = findings.flat_map(|line| line.split("%0A").skip(line.contains("%0A").into()));
-        let entries = entries.filter(|entry| !entry.starts_with("Not seen: "));
-        entries.map(|entry| entry.replace("%25", "%")).collect()
-    }),
-    ("markdown", |report| {
-        let text = markdown::render(report);
-        let rows = text.lines().filter(|line| line.starts_with("| ") && line.ends_with("` |"));
-        rows.map(|row| row.replace("\\|", "|")).collect()
-    }),
-];
+const OF_ROWS: [(&str, Entries); 1] = [("github", |report| {
+    let text = github::render(report);
+    let findings = text.lines().filter(|line| !line.contains(" title=Not seen::"));
+    // A summary has its counts in the first line, and then an entry in each.
+    let entries = findings.flat_map(|line| line.split("%0A").skip(line.contains("%0A").into()));
+    let entries = entries.filter(|entry| !entry.starts_with("Not seen: "));
+    entries.map(|entry| entry.replace("%25", "%")).collect()
+})];
 
 /// All texts of a JSON value, as a reader sees them.
 fn texts(value: &Value) -> String {
@@ -94,7 +87,8 @@ fn junit_lines(report: &Report) -> Vec<String> {
 fn expected(finding: &Finding, format: &str) -> Vec<String> {
     let subject = plain::shown(finding.subject.short_name());
     let mut all = vec![finding.code.to_owned(), subject, finding.severity.as_str().to_owned()];
-    let closed = finding.closed.as_ref().map(|closed| &closed.moment.time);
+    let closed =
+        finding.closed.as_ref().filter(|_| !finding.momentary).map(|closed| &closed.moment.time);
     let good = finding.opened.last_good.as_ref().map(|good| &good.time);
     let times = [Some(&finding.opened.moment.time), closed, good].into_iter().flatten();
     match format {
@@ -148,7 +142,7 @@ fn expected_rows(system: &SystemReport) -> Vec<[String; 7]> {
             plain::shown(first.short_name()),
             line.since.time.clone(),
             time(&line.last_good),
-            time(&line.until),
+            if line.momentary { String::new() } else { time(&line.until) },
             ids.len().to_string(),
         ]
     })
@@ -173,6 +167,22 @@ fn formats_for_people_show_the_same_events() {
             let missing = rows.iter().filter(|row| !fits(row)).nth(cut);
             assert!(missing.is_none(), "{scenario} as {format}: {missing:?}\n{entries:#?}");
         }
+    }
+}
+
+#[test]
+fn markdown_has_a_row_for_each_row_of_an_event() {
+    for (scenario, judged) in RECORDED.iter() {
+        let text = markdown::render(&judged.report);
+        let mut rows = text.lines().filter(|line| line.starts_with("| ") && line.ends_with("` |"));
+        for row in judged.report.systems[0].events.iter().flat_map(Event::each_row) {
+            let shown = rows.next().unwrap();
+            for wanted in [row.line.code, row.line.severity.as_str(), &row.ids[0]] {
+                assert!(shown.contains(wanted), "{scenario}: {wanted} is not in {shown}");
+            }
+            assert_eq!(shown.replace("\\|", "").matches('|').count(), 6, "{scenario}: {shown}");
+        }
+        assert_eq!(rows.next(), None, "{scenario}");
     }
 }
 

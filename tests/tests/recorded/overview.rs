@@ -102,7 +102,9 @@ fn a_recording_of_one_system_fits_one_screen() {
         let lines = screen.lines().count();
         // Hostile names make long lines.
         assert!(lines <= 40 || scenario == "hostile-names", "{scenario}: {lines} lines\n{screen}");
-        assert!(screen.lines().all(|line| plain::width(line) <= 80), "{scenario}\n{screen}");
+        // A command is never broken, so that it can be copied.
+        let fits = |line: &str| plain::width(line) <= 80 || line.trim_start().starts_with("nats ");
+        assert!(screen.lines().all(fits), "{scenario}\n{screen}");
     }
 }
 
@@ -154,7 +156,7 @@ fn quorum_that_full_disks_cost_points_to_these_disks() {
     let judged = judge_opened(&recording.open(), Options::default());
     let lost = findings(&judged).find(|finding| finding.code == "META_006").unwrap();
     let step = lost.steps[0].to_string();
-    assert!(step.starts_with("look at the disk and the log of "), "{step}");
+    assert!(step.starts_with("check the JetStream storage and the log of "), "{step}");
     assert_eq!(cause(&judged, "META_006"), Some("JETSTREAM_016"));
 }
 

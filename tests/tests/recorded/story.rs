@@ -1,6 +1,7 @@
 //! The headline, the story and the steps tell one event, from its cause to its effects.
 
 use nats_hindsight_analyzer::engine::Options;
+use nats_hindsight_analyzer::registry;
 use nats_hindsight_analyzer::report::{Event, Finding, Headline, Severity, SystemReport};
 use nats_hindsight_render::{markdown, text};
 use nats_hindsight_tests::recording::{Recording, fixtures, open_folder, scenarios};
@@ -40,7 +41,11 @@ fn two_lost_servers_and_all_that_followed_are_one_event() {
     assert_eq!((quorum.explained_by.is_some(), quorum.also_explained_by.len()), (true, 1));
     let steps: Vec<String> = system.story.steps.iter().map(|step| step.says.to_string()).collect();
     assert!(steps.iter().all(|step| !step.contains("back online")), "both are back: {steps:?}");
-    assert!(steps[1].contains("log of a2 and a3 from 12:19:05 to 12:19:37"), "{steps:?}");
+    assert!(
+        steps[1].contains("log of a2 and a3")
+            && steps[1].ends_with("from 12:19:05 to 12:19:37 UTC"),
+        "{steps:?}"
+    );
 }
 
 #[test]
@@ -144,4 +149,50 @@ fn what_a_customer_reads_does_not_speak_of_the_tool() {
             }
         }
     }
+}
+
+#[test]
+fn a_server_that_only_visited_is_not_to_be_brought_back() {
+    let system = system("staging-joined");
+    assert!(
+        system
+            .headline
+            .says
+            .to_string()
+            .starts_with("staging1 left cluster A soon after it joined")
+    );
+    assert!(system.story.steps[0].says.to_string().starts_with("check whether staging1 belongs"));
+}
+
+#[test]
+fn an_all_clear_of_a_few_checks_says_so() {
+    let checks = vec![registry::find("SERVER_003").unwrap()];
+    let judged = judge_opened(
+        &Recording::fixture("owners-limits").open(),
+        Options { checks, ..Options::default() },
+    );
+    let says = judged.report.systems[0].headline.says.to_string();
+    assert_eq!(says, "No problems found by SERVER_003 in cluster A.");
+}
+
+#[test]
+fn findings_that_a_baseline_hides_are_still_open() {
+    let open = system("stream-faults").findings.iter().filter(|finding| finding.closed.is_none());
+    let mut options = Options::default();
+    options.settings.exceptions.baseline =
+        open.map(|it| (it.fingerprint.clone(), it.severity)).collect();
+    let judged = judge_opened(&Recording::fixture("stream-faults").open(), options);
+    let also = judged.report.systems[0].headline.also.to_string();
+    assert!(
+        also.ends_with("known findings are still open.") && !also.contains("Nothing"),
+        "{also}"
+    );
+}
+
+#[test]
+fn a_finding_keeps_what_it_said_when_it_opened() {
+    let mut all = system("mirrors").findings.iter();
+    let peer = all.find(|finding| finding.code == "META_001").unwrap();
+    assert!(peer.says.to_string().contains(" 5 min "), "{}", peer.says);
+    assert!(!peer.first_said.as_ref().unwrap().to_string().contains(" min "));
 }

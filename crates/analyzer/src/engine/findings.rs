@@ -44,6 +44,8 @@ pub(super) fn findings(
             subject: subject.clone(),
             title: check.title,
             says: Sentence::default(),
+            first_said: None,
+            first_claim: Some(open.first_claim),
             summary: open.draft.summary,
             sure: open.draft.claim.certainty(0),
             steps: Vec::new(),

@@ -9,7 +9,7 @@ use serde_json::Value;
 use smol_str::SmolStr;
 
 use crate::report::{Change, Closed, Gap, Moment, Opened, Severity, VerdictRun, rfc3339};
-use crate::verdict::{Closing, FindingDraft, UNKNOWN, Verdict, Why};
+use crate::verdict::{Claim, Closing, FindingDraft, UNKNOWN, Verdict, Why};
 
 /// Reason of a gap that is a step between two epochs.
 pub(super) const NOT_RECORDED: &str = "not_recorded";
@@ -77,6 +77,8 @@ pub(super) struct OpenInterval {
     pub(super) worst: Severity,
     pub(super) severity: Severity,
     pub(super) draft: FindingDraft,
+    /// The claim with which it opened.
+    pub(super) first_claim: Box<Claim>,
     /// The tracks that saw it.
     tracks: BTreeSet<usize>,
 }
@@ -305,6 +307,7 @@ impl OpenInterval {
             worst: first.severity,
             severity: first.severity,
             changes: vec![first],
+            first_claim: Box::new(draft.claim.clone()),
             draft,
             tracks: BTreeSet::from([track]),
         }

@@ -41,7 +41,7 @@ impl RowCheck for JsMemoryCritical {
         let storage = (|used| Reading::bytes("memory storage", used), "max_memory_store");
         level.measured(server.subject(), storage, at).judge(&CRITICAL, open, at, |level| {
             // A restart, which a higher limit needs, would empty the R1 memory streams of the server.
-            let step = Phrase::from("purge or limit the largest memory streams on ").subject();
+            let step = Phrase::from("find the largest memory streams on ").subject().text(". Limiting or purging them deletes messages");
             let state = if level.percent() < 100 { "nearly out" } else { "out" };
             let used = format!("{} % of max_memory_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, format!("{state} of JetStream memory storage"), step)

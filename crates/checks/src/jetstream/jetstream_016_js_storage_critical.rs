@@ -42,7 +42,7 @@ impl RowCheck for JsStorageCritical {
         level.measured(server.subject(), storage, at).judge(&CRITICAL, open, at, |level| {
             let step = Phrase::from("raise max_file_store on ")
                 .subject()
-                .text(" and restart it, or purge its largest streams");
+                .text(" and restart it, or limit its largest streams, which deletes messages");
             let state = if level.percent() < 100 { "nearly out" } else { "out" };
             let used =
                 format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));

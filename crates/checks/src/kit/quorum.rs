@@ -407,7 +407,10 @@ fn lost<T: Grouped>(
         0 => String::new(),
         _ => format!("; never seen: {never_seen}"),
     };
-    let summary = format!("{online} are online, and a quorum needs {needed}{missing}{unseen}");
+    let summary = match size {
+        1 => format!("the only {member} is not online{missing}"),
+        _ => format!("{online} are online, and a quorum needs {needed}{missing}{unseen}"),
+    };
     Bad::new(Severity::Critical, claim, summary)
         .columns(Vec::new())
         .kind("lost")

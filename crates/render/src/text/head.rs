@@ -27,6 +27,12 @@ pub(super) fn draw(canvas: &mut Canvas, report: &Report) {
         return;
     }
     canvas.wrapped(0, Tone::Strong, &findings(report));
+    for system in &report.systems {
+        canvas.paragraph(0, &system.overview.says.to_string());
+        for note in &system.overview.notes {
+            canvas.paragraph(0, &crate::overview::whole(note).to_string());
+        }
+    }
     counts(canvas, report);
     let not_seen = format!("Not seen: {}.", not_seen(report).join("; "));
     let mut lines = wrap(&not_seen, COLUMNS);

@@ -4,7 +4,7 @@ use super::canvas::{COLUMNS, Canvas, Tone, wrap};
 use super::rows::{draw_events, letter};
 use super::{files, problems, story};
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{Line, Report, Severity, SystemReport};
+use nats_hindsight_analyzer::report::{Event, Line, Report, Severity, SystemReport};
 use nats_hindsight_model::intake::REPORTED_TROUBLE;
 
 /// Lines of a screen. Rows of findings that do not fit are counted.
@@ -57,7 +57,7 @@ pub fn first_screen(report: &Report, system: &SystemReport) -> String {
 
 fn draw_system(canvas: &mut Canvas, report: &Report, system: &SystemReport, room: usize) {
     story::draw(canvas, system);
-    let footer = wrap(&footer(report, system), canvas.columns());
+    let footer = footer(report, system, canvas.columns());
     if !system.events.is_empty() {
         canvas.blank();
         // The legend and an empty line stand above the footer.
@@ -74,12 +74,22 @@ fn file_counts(report: &Report) -> Option<(&'static str, String)> {
         .map(|counts| ("files", format!("{counts}; --full lists them")))
 }
 
-fn footer(report: &Report, system: &SystemReport) -> String {
-    let files = crate::files::counts(&report.inputs).map(|counts| format!(" Files: {counts}."));
-    let text = format!("{}.{}", crate::overview::recorded(system), files.unwrap_or_default());
-    let Some(event) = system.events.first() else { return text };
-    let id: String = event.root.chars().take(report.id_length()).collect();
-    format!("{text} Details: --finding {id}, or --full.")
+/// The lines below the rows. They break between sentences.
+fn footer(report: &Report, system: &SystemReport, columns: usize) -> Vec<String> {
+    let files = crate::files::counts(&report.inputs).map(|counts| format!("Files: {counts}."));
+    let id = |event: &Event| event.root.chars().take(report.id_length()).collect::<String>();
+    let details =
+        system.events.first().map(|it| format!("Details: --finding {}, or --full.", id(it)));
+    let mut lines = wrap(&format!("{}.", crate::overview::recorded(system)), columns);
+    for sentence in files.into_iter().chain(details) {
+        match lines.last_mut() {
+            Some(last) if plain::width(last) + sentence.len() < columns => {
+                *last = format!("{last} {sentence}");
+            }
+            _ => lines.push(sentence),
+        }
+    }
+    lines
 }
 
 /// The headline of each system, the worst first.

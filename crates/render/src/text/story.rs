@@ -29,7 +29,7 @@ pub(super) fn draw(canvas: &mut Canvas, system: &SystemReport) {
     list(canvas, "also seen", unproven(system));
     list(canvas, "note", story.notes.iter().map(whole));
     for (at, step) in story.steps.iter().enumerate() {
-        draw_step(canvas, at, step);
+        draw_step(canvas, if headline.first_step.is_empty() { "consider" } else { "do" }, at, step);
     }
     let not_seen: Vec<String> = headline.not_seen.iter().map(whole).collect();
     canvas.labelled(0, "not seen", &not_seen.join(" "));
@@ -56,9 +56,9 @@ fn unproven(system: &SystemReport) -> impl Iterator<Item = String> {
     all.into_iter().take(UNPROVEN).chain(more)
 }
 
-fn draw_step(canvas: &mut Canvas, at: usize, step: &Step) {
+fn draw_step(canvas: &mut Canvas, label: &str, at: usize, step: &Step) {
     let indent = LABEL + NUMBER;
-    let label = plain::pad(if at == 0 { "do" } else { "" }, LABEL);
+    let label = plain::pad(if at == 0 { label } else { "" }, LABEL);
     for (line, text) in
         wrap(&whole(&step.says), canvas.columns().saturating_sub(indent)).iter().enumerate()
     {

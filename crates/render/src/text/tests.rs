@@ -49,6 +49,8 @@ fn finding() -> Finding {
         measure: None,
         momentary: false,
         also_explained_by: vec![],
+        first_said: None,
+        first_claim: None,
         explained_by: None,
         told_by: None,
         claim: Claim::new(Verb::RUN, "2.14.6 beside 2.10.25", "bring a4 to 2.14.6"),

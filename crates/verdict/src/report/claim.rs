@@ -296,6 +296,12 @@ impl Claim {
         sure
     }
 
+    /// Whether the check gave a reason for its certainty.
+    #[doc(hidden)]
+    pub fn says_how_sure(&self) -> bool {
+        !self.sure.because.is_empty()
+    }
+
     /// Its verb and words, for a claim that is only possibly true.
     pub(crate) fn perhaps(&self) -> (Verb, Phrase) {
         self.verb.perhaps(&self.what)

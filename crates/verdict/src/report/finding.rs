@@ -41,6 +41,9 @@ pub struct Finding {
     /// The finding in one short sentence, in the past if it is over.
     #[serde(default)]
     pub says: Sentence,
+    /// What it said when it opened, in the present; absent if that is `says`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_said: Option<Sentence>,
     /// The finding in one sentence, which may say more.
     pub summary: String,
     /// How sure it is.
@@ -101,6 +104,10 @@ pub struct Finding {
     /// What its sentences are made from.
     #[serde(skip, default = "Claim::unstated")]
     pub claim: Claim,
+    /// The claim with which it opened, until `first_said` is made from it.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub first_claim: Option<Box<Claim>>,
 }
 
 impl Finding {

@@ -46,14 +46,14 @@ fn a_hung_server_leads_every_format_of_a_single_archive() {
 #[test]
 fn a_hung_server_without_peers_is_a_warning_too() {
     let report = report(&Recording::epoch("hung-afar", 1).open());
-    assert!(says(&report).starts_with("Server b1 does not answer"), "{}", says(&report));
+    assert!(says(&report).starts_with("b1 did not answer"), "{}", says(&report));
     assert_eq!(report.systems[0].headline.severity, Some(Severity::Warning));
 }
 
 #[test]
 fn a_server_that_is_missing_from_later_archives_is_lost() {
     let report = report(&opened(&archives(&bundles().join("server_lost"))));
-    let expected = ("a3 is lost: killed, crashed or cut off".to_owned(), Severity::Warning);
+    let expected = ("a3 is down: killed, crashed or cut off".to_owned(), Severity::Warning);
     assert_eq!(lost(&report), [expected]);
 }
 

@@ -49,9 +49,9 @@ fn an_account_connection_alone_is_no_all_clear() {
 
 #[test]
 fn a_finding_that_is_only_info_does_not_hide_the_caveat() {
-    let recording = Recording::epoch("hung-server", 0).each(|e| e.drop_endpoint(&Endpoint::VARZ));
+    let recording = Recording::fixture("canary").each(|e| e.drop_endpoint(&Endpoint::VARZ));
     assert_begins(
         &recording,
-        "Load and settings were not checked: VARZ is missing. Service billing has",
+        "Load and settings were not checked: VARZ is missing. Service orders has",
     );
 }

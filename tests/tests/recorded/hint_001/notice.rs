@@ -56,7 +56,11 @@ fn a_shutdown_is_distinguished_from_a_crash() {
     let died = lost(|_, _| {});
     assert_eq!(ended(&died), ("without_notice".into(), false));
     let finding = died.finding(CODE, "A/a3");
-    assert!(finding.summary.starts_with("a3 disappeared without notice"), "{}", finding.summary);
+    assert!(
+        finding.summary.starts_with("a3 disappeared without a shutdown event"),
+        "{}",
+        finding.summary
+    );
     assert_eq!(finding.details["kind"], "lost");
 }
 
@@ -241,7 +245,7 @@ fn a_lame_duck_is_distinguished_from_a_hang() {
     assert_eq!(changes(finding, "kind"), [(2, "info", "unresponsive"), (3, "info", "lost")]);
     assert_eq!(finding.details["lame_duck"], true);
     assert_eq!(ended(&duck), ("lame_duck".into(), false));
-    assert_eq!(finding.summary, "a3 has left after lame duck mode");
+    assert_eq!(finding.summary, "a3 shut down after lame duck mode");
     let hang = silent(None);
     let finding = hang.finding(CODE, "A/a3");
     assert_eq!(changes(finding, "kind"), [(2, "warning", "unresponsive"), (3, "warning", "lost")]);
@@ -260,10 +264,10 @@ fn while_peers_still_name_it_the_summary_distinguishes_them() {
         });
         judge(&recording, &[]).finding(CODE, "A/a3").summary.clone()
     };
-    assert_eq!(first(Some("LAMEDUCK")), "a3 is leaving: it announced lame duck mode");
-    assert!(first(None).contains("a3 hangs"), "{}", first(None));
+    assert_eq!(first(Some("LAMEDUCK")), "a3 announced lame duck mode and is shutting down");
+    assert!(first(None).contains("announced no shutdown"), "{}", first(None));
     assert!(
-        first(Some("SHUTDOWN")).ends_with("hung, cut off or leaving"),
+        first(Some("SHUTDOWN")).ends_with("hung, cut off or shutting down"),
         "{}",
         first(Some("SHUTDOWN"))
     );

@@ -52,7 +52,7 @@ fn a_server_may_be_hung_or_leaving_until_it_is_lost() {
     let recording = hourly(3).at(1, |epoch| epoch.hang("a3")).at(2, |epoch| epoch.kill("a3"));
     let leaving = judge(&Recording { epochs: recording.epochs[..2].to_vec() }, &[]);
     let finding = leaving.finding(CODE, "A/a3");
-    assert!(finding.summary.ends_with("hung, cut off or leaving"), "{}", finding.summary);
+    assert!(finding.summary.ends_with("hung, cut off or shutting down"), "{}", finding.summary);
     assert_eq!(finding.details["lame_duck"], Value::Null);
     assert_eq!(finding.details["named_by"], json!(["a1", "a2"]));
     assert_eq!(finding.severity.as_str(), "warning");

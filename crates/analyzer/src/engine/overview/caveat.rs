@@ -9,7 +9,7 @@ use smol_str::SmolStr;
 
 use super::unread::Unread;
 use crate::engine::roll::{Absence, Absent, Lack, Presence};
-use crate::report::{EpochRow, Finding, Invocation, Sentence, Step, Subject, SystemReport};
+use crate::report::{Closed, EpochRow, Finding, Invocation, Sentence, Step, Subject, SystemReport};
 use crate::words::{between, count};
 
 /// The check that reports a server that does not answer.
@@ -23,6 +23,8 @@ const SAME_MOMENT_MS: i64 = 60_000;
 #[derive(Default)]
 pub(crate) struct Caveat {
     presence: Presence,
+    /// The last epoch that the report covers.
+    last: usize,
     unread: Unread,
     /// The streams and consumers that were judged, if no server was.
     pub(super) judged: Vec<Subject>,
@@ -35,7 +37,7 @@ impl Caveat {
             report.epochs.iter().zip(presences.iter().map(Arc::as_ref)).take(last + 1).collect();
         let mut presence = at_end(&epochs).cloned().unwrap_or_default();
         presence.absent.retain(|server| !is_explained(server, report));
-        Self { presence, ..Self::default() }
+        Self { presence, last, ..Self::default() }
     }
 
     /// The same, with what the files hold besides the epochs, and the subjects that stand in for servers.
@@ -49,9 +51,11 @@ impl Caveat {
         absent.any(|one| one.absence != Absence::NotIncluded && one.seat == server.short_name())
     }
 
-    /// Whether a finding says that a server is missing at the end.
-    pub(super) fn is_loss(finding: &Finding) -> bool {
-        finding.code == SERVER_LOST && finding.is_current()
+    /// Whether a finding is about the loss of a server that is missing in the last epoch of the report.
+    pub(super) fn names(&self, finding: &Finding) -> bool {
+        let is_there = |end: &Closed| end.moment.epoch <= self.last;
+        !finding.closed.as_ref().is_some_and(is_there)
+            && self.presence.absent.iter().any(|server| is_about(finding, server))
     }
 
     /// Whether a finding is about one of the servers that hang, and so says what the caveat says.

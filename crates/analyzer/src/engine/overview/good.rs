@@ -1,7 +1,6 @@
 //! What looks good in a system without warnings. Each line needs checks that passed.
 
 use crate::report::{Good, SystemReport};
-use crate::words::count;
 
 /// Topic, statement, and the checks behind it. The first check must have passed, and the others must not object.
 const TOPICS: [(&str, &str, &[&str]); 8] = [
@@ -30,17 +29,18 @@ const TOPICS: [(&str, &str, &[&str]); 8] = [
         "JetStream storage is within its limits on every server.",
         &["JETSTREAM_016", "JETSTREAM_007", "JETSTREAM_012", "SERVER_005", "SERVER_019"],
     ),
-    ("Consumers", "No consumer is stalled.", &["HINT_012", "OPT_SYS_003"]),
+    ("Consumers", "No consumer is blocked by outstanding acks.", &["HINT_012", "OPT_SYS_003"]),
     ("Clients", "The servers report no new slow consumers.", &["SERVER_004", "CONN_002"]),
-    ("Services", "Every service has a running instance.", &["SERVICE_002"]),
+    ("Services", "Every service that the input shows has a running instance.", &["SERVICE_002"]),
 ];
 
 pub(super) fn good(report: &SystemReport) -> Vec<Good> {
     let mut all = Vec::new();
     if passed(report, &["HINT_001"]) {
-        let who = match report.servers.len() {
-            1 => "The server".to_owned(),
-            several => format!("All {}", count(several, "server", "servers")),
+        let who = match report.overview.servers {
+            Some(1) => "The server".to_owned(),
+            Some(several) => format!("All {several} servers"),
+            None => "All servers".to_owned(),
         };
         let healthy = passed(report, &["SERVER_001", "SERVER_014", "SERVER_015"]);
         let rest = if healthy { " and passed the health check" } else { "" };
@@ -49,7 +49,7 @@ pub(super) fn good(report: &SystemReport) -> Vec<Good> {
             says: format!("{who} responded{rest}.").into(),
         });
     }
-    let applies = |topic: &str| topic != "Routes" || report.servers.len() > 1;
+    let applies = |topic: &str| topic != "Routes" || report.overview.servers > Some(1);
     let topics = TOPICS.iter().filter(|(topic, _, codes)| applies(topic) && passed(report, codes));
     all.extend(
         topics.map(|(topic, says, _)| Good { topic: (*topic).to_owned(), says: (*says).into() }),

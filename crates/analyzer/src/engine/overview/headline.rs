@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::caveat::{Caveat, joined};
+use super::events::is_advice;
 use super::told::{Told, lasts};
 use super::{not_seen, since, totals};
 use crate::report::{
@@ -29,17 +30,20 @@ pub(super) fn headline(
     let before = joined(if is_urgent { Sentence::default() } else { unproven(report) }, &nothing);
     let caveat = joined(before.clone(), &of_input.sentences(&[]));
     let is_clear = caveat.is_empty() && report.unproven.is_empty();
-    let is_advice = |id: &String| {
+    let is_suggestion = |id: &String| {
         events.iter().any(|it| it.is_advice && it.findings().any(|one| one.id == *id))
     };
-    let step = story.steps.first().filter(|step| !step.finding.as_ref().is_some_and(is_advice));
+    let step = story.steps.first().filter(|step| !step.finding.as_ref().is_some_and(is_suggestion));
     Headline {
         says: match lead {
-            Some(lead) => with_lead(lead, &before, of_input, is_clear),
+            Some(lead) if is_urgent => {
+                with_lead(events, lead, &unconfirmed_outage(report, lead), of_input, false)
+            }
+            Some(lead) => with_lead(events, lead, &before, of_input, is_clear),
             None if is_clear => all_clear(report),
             None => joined(caveat.clone(), &without_findings(report, of_input)),
         },
-        also: also(events, report, is_clear),
+        also: joined(also(events, report, of_input, is_clear), &known(report)),
         severity: lead.map(|lead| lead.severity),
         open: lead.is_some_and(|lead| lead.open),
         since: lead.map(|lead| since::since(lead, report.end())).unwrap_or_default(),
@@ -55,18 +59,27 @@ pub(super) fn headline(
     }
 }
 
-/// The event and the caveat, which does not repeat the servers that the event names.
-fn with_lead(lead: &Told<'_>, before: &Sentence, of_input: &Caveat, is_clear: bool) -> Sentence {
+/// The event and the caveat, which does not repeat the servers that events name.
+fn with_lead(
+    events: &[Told<'_>],
+    lead: &Told<'_>,
+    before: &Sentence,
+    of_input: &Caveat,
+    is_clear: bool,
+) -> Sentence {
     // The caveat says more of a hung server than its finding does without the detail.
-    if lead.findings().all(|finding| of_input.tells(finding)) {
+    if lead.severity > Severity::Info && lead.findings().all(|finding| of_input.tells(finding)) {
         return joined(of_input.sentences(&[]), before);
     }
     let says = lead.sentence().capitalized().text(".");
-    let lost = lead.origin().into_iter().filter(|finding| Caveat::is_loss(finding));
-    let said: Vec<&Subject> =
-        lost.map(|it| &it.subject).chain(lead.offline.iter().copied()).collect();
+    let named =
+        lead.origin().into_iter().filter(|finding| of_input.names(finding)).map(|it| &it.subject);
+    let mut said: Vec<&Subject> = named.chain(lead.offline.iter().copied()).collect();
+    let names_server = !said.is_empty();
+    // That a server is not included says less than that its peers report it as offline.
+    said.extend(events.iter().flat_map(|event| &event.offline).filter(|it| !of_input.misses(it)));
     let caveat = joined(before.clone(), &of_input.sentences(&said));
-    if lead.severity > Severity::Info || !said.is_empty() {
+    if lead.severity > Severity::Info || names_server {
         joined(says, &caveat)
     } else if is_clear {
         joined("No warnings.".into(), &says)
@@ -81,7 +94,8 @@ fn all_clear(report: &SystemReport) -> Sentence {
         report.servers.iter().partition(|one| one.cluster.is_empty() || one.cluster == one.server);
     let clusters: BTreeSet<&str> = clustered.iter().map(|one| one.cluster.as_str()).collect();
     let clusters: Vec<&str> = clusters.into_iter().collect();
-    let says = Sentence::from(Headline::ALL_CLEAR);
+    let by = totals::selection(report).map(|checks| format!(" by {checks}"));
+    let says = Sentence::from(Headline::ALL_CLEAR).text(&by.unwrap_or_default());
     match (clusters.as_slice(), alone.as_slice()) {
         ([only], []) => says.text(" in cluster ").name(only),
         ([_, ..], []) => says.text(" in clusters ").names(&clusters, CLUSTERS),
@@ -108,20 +122,52 @@ fn unproven(report: &SystemReport) -> Sentence {
     Sentence::from("Unconfirmed: ").then(&first.says).text(&more)
 }
 
+/// A missing meta leader that the input cannot confirm. It could be worse than anything that is confirmed.
+fn unconfirmed_outage(report: &SystemReport, lead: &Told<'_>) -> Sentence {
+    let first = report.unproven.first().and_then(|one| one.subjects.first());
+    let is_new = |subject: &&Subject| lead.findings().all(|finding| finding.subject != **subject);
+    match first.filter(is_new) {
+        Some(Subject::MetaGroup { .. }) => unproven(report),
+        _ => Sentence::default(),
+    }
+}
+
+/// How many findings of the last epoch a baseline or the configuration keeps out of the report.
+fn known(report: &SystemReport) -> Sentence {
+    let last = report.epochs.len().saturating_sub(1);
+    let hidden = report.exceptions.iter().filter(|one| {
+        ["baseline", "accepted"].contains(&one.kind)
+            && one.epochs.last().is_some_and(|[_, to]| *to == last)
+    });
+    match hidden.count() {
+        0 => Sentence::default(),
+        number => {
+            format!("{} still open.", count(number, "known finding is", "known findings are"))
+                .into()
+        }
+    }
+}
+
 /// The second line: the next event that matters, and how many others there are. That nothing is open is an
 /// all-clear too, so it needs `is_clear`.
-fn also(events: &[Told<'_>], report: &SystemReport, is_clear: bool) -> Sentence {
+fn also(events: &[Told<'_>], report: &SystemReport, of_input: &Caveat, is_clear: bool) -> Sentence {
     let Some((lead, rest)) = events.split_first().filter(|(lead, _)| !lead.is_advice) else {
         return suggestions(events);
     };
     let counts = |event: &&Told<'_>| {
         !event.is_advice && (event.severity > Severity::Info || lead.severity == Severity::Info)
     };
-    let mut others: Vec<&Told<'_>> = rest.iter().filter(counts).collect();
+    let is_in_caveat = |event: &&Told<'_>| event.findings().all(|finding| of_input.names(finding));
+    let mut others: Vec<&Told<'_>> =
+        rest.iter().filter(|it| counts(it) && !is_in_caveat(it)).collect();
     let is_open =
         |event: &Told<'_>| event.findings().any(|it| it.closed.is_none() && !it.momentary);
     let open = others.iter().position(|event| is_open(event)).filter(|_| !is_open(lead));
-    let is_calm = is_clear && !events.iter().any(|event| !event.is_advice && is_open(event));
+    let mut lines = report.events.iter().flat_map(|event| &event.lines);
+    let is_calm = is_clear
+        && report.range.is_none()
+        && known(report).is_empty()
+        && !lines.any(|line| line.open && !line.momentary && !is_advice(line));
     let calm = Sentence::from(if is_calm { "Nothing is open at the end." } else { "" });
     if others.is_empty() {
         return if lead.severity > Severity::Info { calm } else { suggestions(events) };
@@ -129,7 +175,7 @@ fn also(events: &[Told<'_>], report: &SystemReport, is_clear: bool) -> Sentence 
     let next = others.remove(open.unwrap_or(0));
     let seen = next.findings().map(|finding| finding.last_seen.time.as_str()).max();
     let label = match open {
-        None => "Separately, ".to_owned(),
+        None => "Also, ".to_owned(),
         Some(_) if next.findings().any(lasts) => "Still open: ".to_owned(),
         Some(_) => {
             format!("Last seen at {}: ", second_beside(seen.unwrap_or_default(), report.end()))
@@ -139,8 +185,9 @@ fn also(events: &[Told<'_>], report: &SystemReport, is_clear: bool) -> Sentence 
     let more = match (others.len(), critical) {
         (0, _) => String::new(),
         (1, 1) => " There is 1 more critical problem.".to_owned(),
-        (1, _) => " There is 1 more finding.".to_owned(),
-        (all, 0) => format!(" There are {all} more findings."),
+        (all, 0) if lead.severity == Severity::Info => format!(" And {all} more."),
+        (1, _) => " There is 1 more problem.".to_owned(),
+        (all, 0) => format!(" There are {all} more problems."),
         (all, _) if all == critical => format!(" There are {all} more critical problems."),
         (all, _) => format!(" There are {all} more problems, {critical} of them critical."),
     };

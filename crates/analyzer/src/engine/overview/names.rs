@@ -82,7 +82,9 @@ impl Names {
         let common = places.iter().all(|place| *place == places[0]);
         let add = |all: Sentence, subject: &&Subject| {
             let named = match subject {
-                Subject::Consumer { stream, consumer, .. } => all.consumer(stream, consumer),
+                Subject::Consumer { stream, consumer, .. } if !Subject::is_stand_in(stream) => {
+                    all.consumer(stream, consumer)
+                }
                 Subject::MetaGroup { domain } if domain.is_empty() => all.text("(none)"),
                 _ => all.name(subject.short_name()),
             };
@@ -113,7 +115,10 @@ impl Names {
             _ => None,
         };
         let account = account(subject).filter(|_| self.has_accounts).map(|name| ("account ", name));
-        let parts = account.into_iter().chain(within).filter(|(_, name)| !name.is_empty());
+        let parts = account
+            .into_iter()
+            .chain(within)
+            .filter(|(_, name)| !name.is_empty() && !Subject::is_stand_in(name));
         let named = parts.fold(Sentence::default(), |all, (kind, name)| {
             let before = if all.is_empty() { " (" } else { ", " };
             all.text(before).text(kind).name(name)

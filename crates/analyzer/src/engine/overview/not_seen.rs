@@ -4,7 +4,8 @@
 use std::collections::BTreeSet;
 
 use super::names::Names;
-use crate::report::{BlindSpot, Sentence, Subject, SystemReport};
+use super::totals;
+use crate::report::{BlindSpot, Pause, Sentence, Subject, SystemReport};
 use crate::verdict::{Reason, Why};
 use crate::words::{count, duration_ms, is_unknown, second_beside};
 
@@ -16,11 +17,13 @@ const UNASKED: usize = 10;
 /// `has_answer` says that there is a warning or worse. Small gaps could only add to that, and are left out.
 pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence> {
     let mut all = Vec::new();
+    all.extend(totals::selection(report).map(|checks| format!("only {checks} ran").into()));
     if report.epochs.len() == 1 {
         all.push("the input shows one moment, so restarts and growth cannot be seen".into());
     }
     let silent = servers(report, Why::SILENT, " did not answer");
-    let incomplete = report.epochs.iter().filter(|epoch| !epoch.complete).count();
+    let incomplete =
+        report.epochs.iter().filter(|it| !it.complete && covers(report, it.index)).count();
     if silent.is_none() && incomplete > 0 {
         all.push(match report.epochs.len() {
             1 => "some replies are missing".into(),
@@ -30,7 +33,7 @@ pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence>
     // With one epoch, the headline has named them.
     if report.epochs.len() > 1 {
         all.extend(silent);
-        all.extend(servers(report, Why::NotIncluded, " not included"));
+        all.extend(servers(report, Why::NotIncluded, " was not included"));
     }
     all.extend(longest_pause(report));
     if !has_answer {
@@ -44,10 +47,18 @@ pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence>
     all
 }
 
+/// Whether the time range of a report has an epoch.
+fn covers(report: &SystemReport, epoch: usize) -> bool {
+    let has = |runs: &Vec<[usize; 2]>| runs.iter().any(|[from, to]| (*from..=*to).contains(&epoch));
+    report.range.as_ref().is_none_or(has)
+}
+
 fn longest_pause(report: &SystemReport) -> Option<Sentence> {
-    let pause = report.pauses.iter().max_by_key(|pause| pause.ms)?;
+    let is_inside = |pause: &&Pause| covers(report, pause.after) && covers(report, pause.before);
+    let pauses: Vec<&Pause> = report.pauses.iter().filter(is_inside).collect();
+    let pause = pauses.iter().max_by_key(|pause| pause.ms)?;
     let after = second_beside(&report.epochs.get(pause.after)?.time, report.end());
-    let longest = match report.pauses.len() {
+    let longest = match pauses.len() {
         1 => String::new(),
         several => format!(", the longest of {several} pauses"),
     };
@@ -73,8 +84,12 @@ fn gap_at_end(report: &SystemReport) -> Option<Sentence> {
         return Some("service versions are not in the input".into());
     }
     let named = Names::among(&blind.subjects).with_kind(&blind.subjects.iter().collect::<Vec<_>>());
-    let named =
-        if blind.count > blind.subjects.len() || named.is_empty() { "much".into() } else { named };
+    let kinds: BTreeSet<&str> = blind.subjects.iter().map(Subject::kind).collect();
+    let named = if blind.count > blind.subjects.len() || named.is_empty() || kinds.len() > 2 {
+        "parts of the system".into()
+    } else {
+        named
+    };
     Some(named.text(" could not be fully checked: ").text(&blind.text))
 }
 
@@ -97,6 +112,7 @@ fn servers(report: &SystemReport, why: Why, words: &str) -> Option<Sentence> {
     let together = silent.iter().filter(|(_, of_other)| of_other == epochs);
     let names: Vec<&str> = together.map(|(server, _)| server.short_name()).collect();
     let at = |epoch: usize| Some(second_beside(&report.epochs.get(epoch)?.time, report.end()));
+    let words = if names.len() > 1 { words.replace(" was ", " were ") } else { words.to_owned() };
     let when = match *epochs.first()? {
         _ if is_unknown(report.end()) => String::new(),
         [from, to] if from == to => format!(" at {}", at(from)?),
@@ -105,7 +121,7 @@ fn servers(report: &SystemReport, why: Why, words: &str) -> Option<Sentence> {
     let again = if epochs.len() > 1 { " and later" } else { "" };
     let others = match silent.len() - names.len() {
         0 => String::new(),
-        others => format!(", {} at other times", count(others, "more server", "more servers")),
+        others => format!(", and {} at other times", count(others, "more server", "more servers")),
     };
     Some(Sentence::default().names(&names, NAMES).text(&format!("{words}{when}{again}{others}")))
 }

@@ -4,7 +4,7 @@ use super::caveat::Caveat;
 use super::says::subjects;
 use super::steps;
 use super::told::{Clause, Told, lasts};
-use crate::report::{Finding, Invocation, Piece, Sentence, Severity, Step, SystemReport};
+use crate::report::{Finding, Invocation, Piece, Sentence, Severity, Step, SystemReport, Unproven};
 
 /// Most steps.
 const STEPS: usize = 3;
@@ -16,24 +16,31 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
     let (serious, mild) = events.split_at(serious);
     let mut all: Vec<Step> = Vec::new();
     if let Some((lead, rest)) = serious.split_first() {
-        let (urgent, over): (Vec<_>, Vec<_>) = rest.iter().partition(|event| event.is_urgent());
-        all.extend(first_steps(lead, end));
-        all.extend(urgent.into_iter().take(STEPS).filter_map(|event| named_step(event, end)));
-        all.extend(further_steps(lead, end));
-        all.extend(over.into_iter().take(STEPS).filter_map(|event| named_step(event, end)));
+        let (mut urgent, over): (Vec<_>, Vec<_>) = rest.iter().partition(|event| event.is_urgent());
+        // A lost server often is the cause of what no link ties to it.
+        urgent.sort_by_key(|event| {
+            event.offline.is_empty() && !event.findings().any(|it| caveat.names(it))
+        });
+        all.extend(first_steps(lead, report));
+        let own = all.len();
+        all.extend(urgent.into_iter().take(STEPS).filter_map(|event| named_step(event, report)));
+        // A later step follows those of its own event, or it would be read as one of another.
+        if all.len() < STEPS {
+            all.splice(own..own, further_steps(lead, end));
+        }
+        all.extend(over.into_iter().take(STEPS).filter_map(|event| named_step(event, report)));
     }
     let is_urgent = serious.first().is_some_and(|lead| lead.open);
-    if !is_urgent {
-        all.extend(report.unproven.iter().take(STEPS).map(|one| Step {
-            says: one.proof.clone(),
-            run: one.subjects.first().and_then(steps::look_at).unwrap_or_default(),
-            finding: None,
-        }));
+    for one in report.unproven.iter().take(if is_urgent { 1 } else { STEPS }) {
+        all.push(confirm(one, !all.is_empty()));
+    }
+    let is_told = events.iter().flat_map(Told::findings).any(|finding| caveat.names(finding));
+    if !is_urgent && !is_told {
         all.extend(caveat.first_step());
     }
     if all.is_empty() {
         let open = mild.iter().filter(|event| event.findings().any(lasts));
-        all.extend(open.take(STEPS).filter_map(|event| named_step(event, end)));
+        all.extend(open.take(STEPS).filter_map(|event| named_step(event, report)));
     }
     let mut steps: Vec<Step> = Vec::new();
     for step in all {
@@ -44,9 +51,21 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
     steps
 }
 
+/// The step that would confirm a suspicion. Unless the headline is about that, it says what is suspected.
+fn confirm(one: &Unproven, says_what: bool) -> Step {
+    let says =
+        if says_what { one.says.clone().text(": ").then(&one.proof) } else { one.proof.clone() };
+    Step {
+        says,
+        run: one.subjects.first().and_then(steps::look_at).unwrap_or_default(),
+        finding: None,
+    }
+}
+
 /// A cause that lasts is the one thing to mend. Once it is over, what it left behind comes first, and then the
 /// search for the reason.
-fn first_steps(event: &Told<'_>, end: &str) -> Vec<Step> {
+fn first_steps(event: &Told<'_>, report: &SystemReport) -> Vec<Step> {
+    let end = report.end();
     let lasting = |clauses: &[Clause<'_>]| -> Vec<Step> {
         let steps = clauses.iter().filter_map(|clause| step(event, &those(clause, lasts), 0, end));
         steps.collect()
@@ -57,7 +76,8 @@ fn first_steps(event: &Told<'_>, end: &str) -> Vec<Step> {
     }
     let is_unseen = |finding: &Finding| finding.closed.is_none() && !finding.is_current();
     let unseen: Vec<&Finding> = event.findings().filter(|finding| is_unseen(finding)).collect();
-    let left = lasting(&event.effects).into_iter().next().or_else(|| look_again(event, &unseen));
+    let left =
+        lasting(&event.effects).into_iter().next().or_else(|| look_again(event, &unseen, report));
     let over = event.causes.iter().map(|clause| those(clause, |finding| !is_unseen(finding)));
     left.into_iter().chain(over.filter_map(|findings| step(event, &findings, 0, end))).collect()
 }
@@ -69,8 +89,8 @@ fn further_steps(event: &Told<'_>, end: &str) -> Vec<Step> {
 }
 
 /// The first step of another event than that of the headline. It has to say what it is about.
-fn named_step(event: &Told<'_>, end: &str) -> Option<Step> {
-    let step = first_steps(event, end).into_iter().next()?;
+fn named_step(event: &Told<'_>, report: &SystemReport) -> Option<Step> {
+    let step = first_steps(event, report).into_iter().next()?;
     let finding = event.findings().find(|finding| step.finding.as_ref() == Some(&finding.id))?;
     if step.says.pieces().iter().any(|piece| matches!(piece, Piece::Name(_))) {
         return Some(step);
@@ -96,8 +116,11 @@ fn step(event: &Told<'_>, findings: &[&Finding], at: usize, end: &str) -> Option
     Some(Step { says, run: command(first, at), finding: Some(first.id.clone()) })
 }
 
-fn look_again(event: &Told<'_>, unseen: &[&Finding]) -> Option<Step> {
+fn look_again(event: &Told<'_>, unseen: &[&Finding], report: &SystemReport) -> Option<Step> {
     let first = unseen.first()?;
+    if let Some(one) = report.unproven.iter().find(|one| one.subjects.contains(&first.subject)) {
+        return Some(Step { finding: Some(first.id.clone()), ..confirm(one, true) });
+    }
     let says = Sentence::from("check whether ")
         .then(&event.names.with_kind(&subjects(unseen)))
         .text(" recovered, which the end of the recording does not show");

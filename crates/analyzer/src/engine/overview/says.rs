@@ -4,17 +4,36 @@ use std::collections::BTreeSet;
 
 use super::names::Names;
 use super::steps;
-use crate::report::{Finding, Piece, Sentence, Subject};
+use crate::report::{Evidence, Finding, Piece, Sentence, Subject};
 use crate::verdict::Claim;
+
+/// Most endpoints and servers that are named as the source.
+const SOURCES: usize = 3;
 
 /// `end` is the time of the last epoch.
 pub(super) fn complete(finding: &mut Finding, names: &Names, end: &str) {
     let subject = names.of(&[&finding.subject]);
     finding.says = sentence(&finding.claim, &subject, false, finding.closed.is_some());
     steps::complete(finding, &subject, end);
-    let replies: BTreeSet<_> =
-        finding.evidence.iter().map(|fact| (&fact.endpoint, &fact.source, fact.epoch)).collect();
-    finding.sure = finding.claim.certainty(replies.len());
+    finding.sure = finding.claim.certainty(finding.evidence.len());
+    if !finding.claim.says_how_sure() && !finding.evidence.is_empty() {
+        finding.sure.because = format!("shown by {}", sources(finding.evidence.iter()));
+    }
+    if let Some(first) = finding.first_claim.take() {
+        let said = sentence(&first, &subject, false, false);
+        finding.first_said = (said != finding.says).then_some(said);
+    }
+}
+
+/// The replies that facts are from: `varz and jsz of a1 and a3`.
+pub(super) fn sources<'a>(facts: impl Iterator<Item = &'a Evidence>) -> Sentence {
+    let (endpoints, sources): (BTreeSet<String>, BTreeSet<&str>) =
+        facts.map(|fact| (fact.endpoint.to_lowercase(), fact.source.as_str())).unzip();
+    let endpoints: Vec<String> = endpoints.into_iter().collect();
+    let is_name = |source: &&str| !source.is_empty() && !Subject::is_stand_in(source);
+    let sources: Vec<&str> = sources.into_iter().filter(is_name).collect();
+    let list = Sentence::default().list(&endpoints, SOURCES, |all, endpoint| all.text(endpoint));
+    if sources.is_empty() { list } else { list.text(" of ").names(&sources, SOURCES) }
 }
 
 /// What a claim says of subjects, with its detail.

@@ -81,10 +81,7 @@ pub(super) fn at_end(event: &Told<'_>, end: &str) -> Sentence {
     let parts = [
         part(&lasting, format!("was ongoing at {now}, the end of the recording.")),
         part(&over, format!("was {}.", over_by(&over, end))),
-        part(
-            &unseen,
-            format!("was {}, and the state at {now} is not known.", last_seen(&unseen, end)),
-        ),
+        part(&unseen, format!("was {}, and may not be over.", last_seen(&unseen, end))),
     ];
     parts.iter().fold(Sentence::default(), joined)
 }
@@ -108,7 +105,10 @@ impl<'a> End<'a> {
             timed.partition(|finding| finding.closed.is_none());
         let still: BTreeSet<&Subject> = open.iter().map(|it| &it.subject).collect();
         over.retain(|finding| !still.contains(&finding.subject));
-        let (lasts, unseen) = open.into_iter().partition(|finding| lasts(finding));
+        let (lasts, mut unseen): (Vec<&Finding>, Vec<&Finding>) =
+            open.into_iter().partition(|finding| lasts(finding));
+        let lasting: BTreeSet<&Subject> = lasts.iter().map(|it| &it.subject).collect();
+        unseen.retain(|finding| !lasting.contains(&finding.subject));
         Self { lasts, unseen, over }
     }
 }

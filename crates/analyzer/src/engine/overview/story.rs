@@ -1,9 +1,8 @@
 //! The story of the worst event: cause, effect, state at the end, and how certain that is. Every sentence is made
 //! from what checks claim and from the links between their findings.
 
-use std::collections::BTreeSet;
-
 use super::caveat::{Caveat, joined};
+use super::says::sources;
 use super::told::{Clause, Told};
 use super::{good, headline, plan, since};
 use crate::report::{Sentence, Severity, Story, SystemReport};
@@ -13,8 +12,6 @@ use crate::words::{count, is_unknown};
 const CLAUSES: usize = 3;
 /// Most further events that get a sentence.
 const OTHERS: usize = 2;
-/// Most endpoints and servers that are named as the source.
-const SOURCES: usize = 3;
 
 /// `events` are in the order of the report.
 pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat) -> Story {
@@ -41,7 +38,7 @@ pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
         also: also(rest),
         at_end: since::at_end(lead, report.end()),
         doubt: doubt(lead),
-        sources: sources(lead),
+        sources: sources(lead.findings().flat_map(|finding| &finding.evidence)),
         ..story
     }
 }
@@ -97,15 +94,4 @@ fn doubt(lead: &Told<'_>) -> Sentence {
         }
         _ => Sentence::default(),
     }
-}
-
-/// `varz and jsz of a1 and a3`.
-fn sources(lead: &Told<'_>) -> Sentence {
-    let facts = || lead.findings().flat_map(|finding| &finding.evidence);
-    let endpoints: BTreeSet<String> = facts().map(|fact| fact.endpoint.to_lowercase()).collect();
-    let sources = facts().map(|fact| fact.source.as_str()).filter(|source| !source.is_empty());
-    let sources: Vec<&str> = sources.collect::<BTreeSet<_>>().into_iter().collect();
-    let endpoints: Vec<String> = endpoints.into_iter().collect();
-    let list = Sentence::default().list(&endpoints, SOURCES, |all, endpoint| all.text(endpoint));
-    if sources.is_empty() { list } else { list.text(" of ").names(&sources, SOURCES) }
 }

@@ -46,6 +46,16 @@ pub(super) fn judged(report: &SystemReport) -> Sentence {
     }
 }
 
+/// The checks that ran, if most of the built-in ones did not: `SERVER_003`, or `12 of 114 checks`.
+pub(super) fn selection(report: &SystemReport) -> Option<String> {
+    let all = crate::registry::all().len();
+    match report.checks.as_slice() {
+        ran if ran.len() * 2 >= all => None,
+        [only] => Some(only.code.to_owned()),
+        ran => Some(format!("{} of {all} checks", ran.len())),
+    }
+}
+
 /// Verdicts that lack something that was asked for.
 pub(super) fn missing(report: &SystemReport) -> usize {
     let gaps = report.unknowns.iter().filter(|unknown| unknown.is_gap());

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use smol_str::SmolStr;
 
 use super::Notice;
-use crate::report::{Severity, rfc3339};
+use crate::report::{Sentence, Severity, rfc3339};
 use crate::verdict::{Claim, Command, Fact, FindingDraft, Phrase, Verb};
 
 /// A member that is missing, and what is known of its end.
@@ -43,18 +43,27 @@ impl Loss<'_> {
                 Phrase::from("check that ").name(by).text(" has taken over from ").subject();
             return Claim::new(Verb::BE, Phrase::from("replaced by ").name(by), check).run(list());
         }
-        let log = Phrase::from("to find the cause, read the server log of ").subject();
+        let log =
+            Phrase::from("to find the cause, search the log of ").subject().text(self.signs());
         let visit = self.visited.filter(|_| self.kind == "lost").map(|cluster| self.visit(cluster));
         visit.unwrap_or_else(|| self.state()).run(list()).afterwards(log)
     }
 
+    /// What a server logs when it ends or stalls in this way.
+    fn signs(&self) -> &'static str {
+        match self.kind {
+            "unresponsive" => r#" for "Stale Client Connection" or a gap"#,
+            _ => r#" for "Trapped", "panic" or "Stale Client Connection""#,
+        }
+    }
+
     fn visit(&self, cluster: &str) -> Claim {
-        let what = Phrase::from("cluster ").name(cluster).text(" and left again");
+        let what = Phrase::from("cluster ").name(cluster).text(" soon after it joined");
         let step =
             Phrase::from("check whether ").subject().text(" belongs in cluster ").name(cluster);
         let version = self.member.version.as_deref().unwrap_or_default();
         Claim::new(
-            Verb::state("joined", "joined", "joined"),
+            Verb::state("left", "left", "left"),
             what,
             step.text(". If so, read the server log"),
         )
@@ -64,8 +73,10 @@ impl Loss<'_> {
 
     fn state(&self) -> Claim {
         let look = || {
-            let step =
-                Phrase::from("check the process of ").subject().text(", and read the server log");
+            let step = Phrase::from("check the process of ")
+                .subject()
+                .text(", and search the log")
+                .text(self.signs());
             Claim::new(Verb::state("did not", "did not", "did not"), "answer", step).at_that_time()
         };
         let start =
@@ -95,8 +106,10 @@ impl Loss<'_> {
                 Claim::new(Verb::BE, "down", start).detail("shut down cleanly")
             }
             _ => {
-                let step =
-                    Phrase::from("bring ").subject().text(" back online, and read the server log");
+                let step = Phrase::from("bring ")
+                    .subject()
+                    .text(" back online unless retired on purpose, and search the log")
+                    .text(self.signs());
                 Claim::new(Verb::BE, "down", step)
                     .at_that_time()
                     .detail("killed, crashed or cut off")
@@ -128,7 +141,7 @@ impl Loss<'_> {
     fn summary(&self) -> String {
         let name = &self.member.name;
         let have = if self.named_by.len() == 1 { "has a route" } else { "have routes" };
-        let routes = format!("{} still {have} to it", self.named_by.join(", "));
+        let routes = format!("{} still {have} to it", Sentence::default().names(&self.named_by, 3));
         if let Some(by) = &self.replaced_by {
             return format!("{name} is gone and {by} took its place");
         }

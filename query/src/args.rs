@@ -8,6 +8,8 @@ use nats_hindsight_query::ask::Format;
 use nats_hindsight_query::cluster::roles::{ExecutorArgs, SchedulerArgs};
 use nats_hindsight_query::systems::is_remote;
 
+use crate::selection::Selection;
+
 const EXAMPLES: &str = "\
 Examples:
   hindsight query recordings \"SELECT told_by_version, count(*) FROM servers GROUP BY 1\"
@@ -39,6 +41,8 @@ pub(crate) struct Args {
     /// Without a question there is a prompt, or standard input is read.
     #[arg(value_name = "PATH… [SQL]")]
     words: Vec<String>,
+    #[command(flatten)]
+    pub(crate) selection: Selection,
     /// Read the question from this file. `;` separates several.
     #[arg(long, value_name = "FILE")]
     pub(crate) file: Option<PathBuf>,

@@ -2,6 +2,7 @@
 
 mod args;
 mod out;
+mod selection;
 
 use std::io::{self, IsTerminal as _, Read as _, Write as _};
 use std::process::ExitCode;
@@ -118,6 +119,7 @@ async fn run(args: &Args) -> Result<u8> {
     let mut inputs = Inputs::default();
     inputs.add(loader.files().iter().chain(&args.file));
     let session = session::open_with(&places, &rules, args.scheduler.as_deref()).await?;
+    args.selection.apply(&session).await?;
     match question {
         Some(question) => answer_all(args, &inputs, &session, &question).await,
         None if io::stdin().is_terminal() => converse(args, &inputs, &session).await,

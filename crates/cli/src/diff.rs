@@ -13,12 +13,12 @@ use nats_hindsight_changes::diff::{self, Diff, Moment, Range};
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::json;
 use nats_hindsight_settings::Loader;
+use nats_hindsight_settings::range::Bounds;
 use nats_hindsight_settings::time::Time;
 
 use crate::error::{CliError, print_message};
 use crate::output::{Format, epoch_time, print_plain};
 use crate::progress::Progress;
-use crate::range::Bounds;
 use crate::selection::Selection;
 use crate::sources;
 

@@ -7,6 +7,7 @@ use nats_hindsight_analyzer::plain;
 use nats_hindsight_export::ExportError;
 use nats_hindsight_model::intake::IntakeError;
 use nats_hindsight_settings::SettingsError;
+use nats_hindsight_settings::range::EmptyRange;
 
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
@@ -32,6 +33,12 @@ pub(crate) enum CliError {
          and that the disk has space"
     )]
     Write { what: String, source: io::Error },
+}
+
+impl From<EmptyRange> for CliError {
+    fn from(error: EmptyRange) -> Self {
+        Self::Usage(error.to_string())
+    }
 }
 
 impl From<ExportError> for CliError {

@@ -22,7 +22,6 @@ mod manual;
 mod output;
 mod progress;
 mod query;
-mod range;
 mod results;
 mod selection;
 mod show;

@@ -6,11 +6,11 @@ use clap::Args;
 use jiff::Timestamp;
 use nats_hindsight_analyzer::engine::{self, Options};
 use nats_hindsight_analyzer::words::first_of;
-use nats_hindsight_model::intake::Intake;
+use nats_hindsight_model::intake::{EpochIndex, Intake};
+use nats_hindsight_settings::range::{Bounds, Range};
 use nats_hindsight_settings::time::Time;
 
 use crate::error::CliError;
-use crate::range::{self, Bounds, Range};
 
 /// Most systems that an error names.
 const NAMED: usize = 10;
@@ -44,13 +44,13 @@ impl Selection {
     pub(crate) fn starts(&self, intake: &Intake) -> Result<Vec<Timestamp>, CliError> {
         Ok(match self.epochs_of_system(intake)? {
             Some(epochs) => epochs.into_iter().map(|at| intake.epochs[at].start()).collect(),
-            None => range::starts(intake),
+            None => all_starts(intake),
         })
     }
 
     /// The selected time range.
     pub(crate) fn range(&self, intake: &Intake) -> Result<Range, CliError> {
-        Bounds::options(self.from.as_ref(), self.to.as_ref()).select(&self.starts(intake)?)
+        Ok(Bounds::options(self.from.as_ref(), self.to.as_ref()).select(&self.starts(intake)?)?)
     }
 
     /// Restricts a report to its range or to the moment `at`.
@@ -76,7 +76,7 @@ impl Selection {
             let mut is_kept = (0..).map(|at| epochs.contains(&at));
             intake.epochs.retain(|_| is_kept.next() == Some(true));
         }
-        Bounds::options(self.from.as_ref(), self.to.as_ref()).select(&range::starts(intake))
+        Ok(Bounds::options(self.from.as_ref(), self.to.as_ref()).select(&all_starts(intake))?)
     }
 
     /// Removes all epochs that are not selected.
@@ -98,6 +98,10 @@ impl Selection {
         };
         Ok(Some(system.epochs.iter().map(|(at, _)| *at).collect()))
     }
+}
+
+fn all_starts(intake: &Intake) -> Vec<Timestamp> {
+    intake.epochs.iter().map(EpochIndex::start).collect()
 }
 
 /// The error for a `--system` that is not among the known ones.

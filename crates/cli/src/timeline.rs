@@ -11,13 +11,13 @@ use nats_hindsight_analyzer::words::count;
 use nats_hindsight_changes::timeline::{Happened, Kind, timeline};
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::json;
+use nats_hindsight_settings::range::Range;
 use nats_hindsight_settings::{Loader, value};
 
 use crate::error::{CliError, print_message};
 use crate::finding_id::{self, Named};
 use crate::output::{Format, event_line, print_plain};
 use crate::progress::Progress;
-use crate::range::Range;
 use crate::selection::Selection;
 use crate::sources::{self, SourceArgs};
 

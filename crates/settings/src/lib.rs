@@ -15,6 +15,8 @@ mod loader;
 mod lookalike;
 pub mod names;
 pub mod own;
+#[doc(hidden)]
+pub mod range;
 pub mod size;
 pub mod time;
 pub mod value;

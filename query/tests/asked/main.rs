@@ -10,6 +10,7 @@ mod formats;
 mod out;
 mod questions;
 mod released;
+mod selection;
 mod store;
 
 use std::os::unix::fs::symlink;

@@ -3,13 +3,11 @@
 use jiff::Timestamp;
 use nats_hindsight_analyzer::report::rfc3339;
 use nats_hindsight_analyzer::words::{clock, second};
-use nats_hindsight_model::intake::{EpochIndex, Intake};
-use nats_hindsight_settings::time::{Span, Time};
 
-use crate::error::CliError;
+use crate::time::{Span, Time};
 
 /// The times of a command, as they were typed.
-pub(crate) struct Bounds<'a> {
+pub struct Bounds<'a> {
     from: Option<&'a Time>,
     to: Option<&'a Time>,
     /// The argument that holds both, if they did not come from options of their own.
@@ -18,43 +16,43 @@ pub(crate) struct Bounds<'a> {
 
 /// Both ends are included.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Range {
-    pub(crate) from: Option<Timestamp>,
-    pub(crate) to: Option<Timestamp>,
+pub struct Range {
+    pub from: Option<Timestamp>,
+    pub to: Option<Timestamp>,
 }
 
 impl Range {
-    pub(crate) fn contains(self, time: Timestamp) -> bool {
+    pub fn contains(self, time: Timestamp) -> bool {
         self.from.is_none_or(|from| from <= time) && self.to.is_none_or(|to| time <= to)
     }
 }
 
-/// When the epochs of a recording start.
-pub(crate) fn starts(intake: &Intake) -> Vec<Timestamp> {
-    intake.epochs.iter().map(EpochIndex::start).collect()
-}
+/// Times that select no epoch. The text says which times the recording has.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub struct EmptyRange(String);
 
 impl<'a> Bounds<'a> {
     /// The options `--from` and `--to`.
-    pub(crate) fn options(from: Option<&'a Time>, to: Option<&'a Time>) -> Self {
+    pub fn options(from: Option<&'a Time>, to: Option<&'a Time>) -> Self {
         Self { from, to, argument: None }
     }
 
     /// Times in another argument, which errors quote.
-    pub(crate) fn argument(argument: String, from: Option<&'a Time>, to: Option<&'a Time>) -> Self {
+    pub fn argument(argument: String, from: Option<&'a Time>, to: Option<&'a Time>) -> Self {
         Self { from, to, argument: Some(argument) }
     }
 
     /// The range in a recording whose epochs start at these times. A range without an epoch is an
     /// error, because a report on it would be an all-clear about nothing.
-    pub(crate) fn select(&self, epochs: &[Timestamp]) -> Result<Range, CliError> {
+    pub fn select(&self, epochs: &[Timestamp]) -> Result<Range, EmptyRange> {
         let (Some(&first), Some(&last)) = (epochs.iter().min(), epochs.iter().max()) else {
             // The caller has a better message for a recording without any epoch.
             return Ok(Range::default());
         };
         let recorded = format!("the recording runs from {} to {} UTC", shown(first), shown(last));
         let Some(range) = self.resolve(epochs, (first, last)) else {
-            return Err(CliError::Usage(format!("{} selects no epoch: {recorded}", self.named())));
+            return Err(EmptyRange(format!("{} selects no epoch: {recorded}", self.named())));
         };
         if epochs.iter().any(|epoch| range.contains(*epoch)) {
             return Ok(range);
@@ -71,7 +69,7 @@ impl<'a> Bounds<'a> {
             ),
             (None, ..) => format!("{} selects no epoch: {recorded}", self.named()),
         };
-        Err(CliError::Usage(text))
+        Err(EmptyRange(text))
     }
 
     /// A time without a date means its latest occurrence within the recording, or else the nearest

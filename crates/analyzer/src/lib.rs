@@ -22,7 +22,7 @@
 //!
 //! // The whole recording at once.
 //! let report = analyze(&intake, &options, &|_, _| ControlFlow::Continue(()))?;
-//! assert_eq!(report.systems[0].findings[0].says.to_string(), "billing was down: out of reach with a3");
+//! assert_eq!(report.systems[0].findings[0].says.to_string(), "billing was down: unreachable together with a3");
 //!
 //! // Epoch after epoch, as they come. Memory does not grow with their number.
 //! let mut follower = Follower::new("prod", &options)?;

@@ -38,7 +38,14 @@ pub(crate) fn when(line: &Line, system: &SystemReport, or_earlier: fn(String) ->
         return if line.until.is_some() { "over" } else { "" }.to_owned();
     }
     match (&line.until, &line.last_seen) {
-        _ if line.momentary => format!("by {}", at(&line.since)),
+        _ if line.momentary => {
+            let last = line.marks.iter().rfind(|mark| !["ok", "unknown"].contains(&mark.2));
+            let last = last.and_then(|mark| system.epochs.get(mark.1));
+            format!(
+                "by {}",
+                minute_beside(last.map_or(&line.since.time, |it| &it.time), system.end())
+            )
+        }
         (Some(until), _) => format!("until {}", at(until)),
         (None, Some(seen)) => format!("last seen at {}", at(seen)),
         (None, None) if line.last_good.is_none() => {

@@ -90,7 +90,7 @@ fn expected(finding: &Finding, format: &str) -> Vec<String> {
     let closed =
         finding.closed.as_ref().filter(|_| !finding.momentary).map(|closed| &closed.moment.time);
     let good = finding.opened.last_good.as_ref().map(|good| &good.time);
-    let times = [Some(&finding.opened.moment.time), closed, good].into_iter().flatten();
+    let times = [Some(&finding.began_by().time), closed, good].into_iter().flatten();
     match format {
         // A metric has its times as values of their own.
         "prometheus" => {}
@@ -140,7 +140,7 @@ fn expected_rows(system: &SystemReport) -> Vec<[String; 7]> {
             line.code.to_owned(),
             line.severity.as_str().to_owned(),
             plain::shown(first.short_name()),
-            line.since.time.clone(),
+            if line.momentary { String::new() } else { line.since.time.clone() },
             time(&line.last_good),
             if line.momentary { String::new() } else { time(&line.until) },
             ids.len().to_string(),

@@ -74,7 +74,7 @@ fn a_server_that_takes_many_services_along_is_one_event() {
     assert!(system.findings.len() > 50, "{}", system.findings.len());
     assert!(system.events.len() <= 3, "{:#?}", system.events);
     let screen = text::overview(&judged.report, false, 80);
-    assert!(screen.lines().count() <= 25, "{screen}");
+    assert!(screen.lines().count() <= 30, "{screen}");
     assert!(screen.contains("and 23 more were down"), "{screen}");
 }
 

@@ -70,7 +70,11 @@ impl Canvas {
 
     /// One line of several pieces, cut where the line ends.
     pub(super) fn line(&mut self, indent: usize, pieces: &[(Tone, &str)]) {
-        self.out.extend(std::iter::repeat_n(' ', indent));
+        // GitHub Actions runs a line that begins with `::` as a command, and a name can begin a line.
+        let mut signs = pieces.iter().flat_map(|(_, text)| text.chars()).skip_while(|c| *c == ' ');
+        let is_command = signs.next() == Some(':') && signs.next() == Some(':');
+        self.out.extend(std::iter::repeat_n(' ', indent.saturating_sub(is_command.into())));
+        self.out.extend(is_command.then_some('\\'));
         let mut room = self.columns.saturating_sub(indent);
         let last = pieces.len().saturating_sub(1);
         for (i, (tone, text)) in pieces.iter().enumerate() {
@@ -235,6 +239,16 @@ mod tests {
             assert!(plain::width(line) <= COLUMNS, "{line}");
             assert_eq!(plain::shown(line), line);
         }
+    }
+
+    #[test]
+    fn no_name_begins_a_line_as_a_workflow_command() {
+        let mut canvas = Canvas::new(false);
+        canvas.paragraph(2, &format!("{}::error::x", "a".repeat(COLUMNS - 2)));
+        canvas.line(0, &[(Tone::Plain, " "), (Tone::Plain, "::error::x")]);
+        let text = canvas.into_text();
+        assert_eq!(text.matches("::error::x").count(), 2);
+        assert!(text.lines().all(|line| !line.trim_start().starts_with("::")), "{text}");
     }
 
     #[test]

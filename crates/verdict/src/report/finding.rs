@@ -118,6 +118,12 @@ impl Finding {
         self.closed.is_none() && last.is_none_or(|last| last == self.last_seen.epoch)
     }
 
+    /// The epoch by which it had begun. An event may add up what happened in several epochs in a row.
+    #[doc(hidden)]
+    pub const fn began_by(&self) -> &Moment {
+        if self.momentary { &self.last_seen } else { &self.opened.moment }
+    }
+
     /// Severity at the end while it is open, else the worst it had.
     #[doc(hidden)]
     pub fn weight(&self) -> Severity {

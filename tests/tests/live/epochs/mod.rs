@@ -66,7 +66,7 @@ impl Report {
 fn assert_nobody_is_blamed(recorder: &Recorder) -> Any<()> {
     for command in [&["analyze", "--full"][..], &["analyze"], &["inspect"]] {
         let text = read(recorder, command)?;
-        assert!(text.contains("epoch"), "{command:?}: {text}");
+        assert!(text.contains("UTC"), "{command:?}: {text}");
         assert!(
             !text.contains("did not answer") && !text.contains("no reply:"),
             "{command:?}: {text}"

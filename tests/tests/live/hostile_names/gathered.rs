@@ -12,7 +12,7 @@ use zip::ZipArchive;
 
 use crate::hostile_names::tables::{assert_aligned, take_texts};
 use crate::hostile_names::terminal::{
-    WIDEST, assert_harmless, columns, is_harmful, printed, without_colour,
+    assert_harmless, columns, fits, is_harmful, printed, without_colour,
 };
 
 const COMMANDS: [&str; 3] = ["analyze", "analyze --full", "inspect"];
@@ -71,7 +71,7 @@ fn control_characters_in_names_never_reach_a_terminal() {
 /// Tables whose cells contain such names, by the words of their heads.
 const TABLES: &[(&str, &[&str])] = &[
     ("analyze --full", &["server", "id", "age", "connection"]),
-    ("analyze --full", &["server", "id", "age", "connections", "git commit", "go", "jetstream"]),
+    ("analyze --full", &["server", "id", "age", "connections", "git_commit", "go", "jetstream"]),
     ("analyze --full", &["server", "id", "address", "age", "connection", "language"]),
     ("inspect", &["cluster", "server", "version", "id", "answered in"]),
 ];
@@ -85,7 +85,7 @@ fn columns_stay_aligned_and_no_line_is_wider_than_others() {
     for input in inputs() {
         for command in COMMANDS {
             for line in printed(&input, command, "text", false).lines() {
-                assert!(columns(line) <= WIDEST, "{command}: {} columns: {line}", columns(line));
+                assert!(fits(line), "{command}: {} columns: {line}", columns(line));
             }
         }
     }

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::hostile_names::tables::{assert_aligned, take_texts};
 use crate::hostile_names::terminal::{
-    self, WIDEST, assert_harmless, columns, slice, without_colour,
+    self, WIDEST, assert_harmless, columns, fits, slice, without_colour,
 };
 
 fn recording() -> PathBuf {
@@ -98,16 +98,16 @@ fn json_keeps_the_exact_text() {
 fn no_line_is_wider_than_the_others() {
     for command in ["analyze", "analyze --full", "inspect"] {
         for line in printed(command, "text", false).lines() {
-            assert!(columns(line) <= WIDEST, "{command}: {} columns: {line}", columns(line));
+            assert!(fits(line), "{command}: {} columns: {line}", columns(line));
         }
     }
 }
 
 /// Tables whose cells contain such names: the words of their heads, and their minimum number.
 const TABLES: &[(&str, &[&str], usize)] = &[
-    ("analyze --full", &["server", "id", "age", "connections", "git commit", "go"], 2),
+    ("analyze --full", &["server", "id", "age", "connections", "git_commit", "go"], 2),
     ("analyze --full", &["count", "servers", "text", "value"], 1),
-    ("analyze --full", &["version", "endpoint", "queue group", "subject"], 1),
+    ("analyze --full", &["version", "endpoint", "queue_group", "subject"], 1),
     ("analyze --full", &["version", "id"], 1),
     ("inspect", &["cluster", "server", "version", "id", "answered in"], 1),
     ("inspect", &["cluster", "server", "least", "most", "accuracy"], 1),
@@ -130,8 +130,10 @@ fn the_matrix_of_servers_stays_aligned() {
     let head = lines.iter().position(|line| line.trim().starts_with("abcdef")).unwrap();
     let at = lines[head].find('a').unwrap();
     let rows: Vec<&&str> = lines[head + 1..].iter().take_while(|line| !line.is_empty()).collect();
-    assert!(rows.len() >= 3, "{rows:?}");
-    for row in rows.iter().filter(|row| !row.starts_with("    ")) {
+    // A name that does not fit stands on lines of its own.
+    let rows: Vec<_> = rows.into_iter().filter(|row| row.ends_with('+')).collect();
+    assert_eq!(rows.len(), 3, "{rows:?}");
+    for row in rows {
         assert_eq!(slice(row, at - 1, at), " ", "{row}");
         let marks = slice(row, at, WIDEST);
         assert!(marks.chars().all(|mark| "+~!-.".contains(mark)), "{row}");

@@ -86,6 +86,11 @@ pub(crate) fn columns(text: &str) -> usize {
     text.width()
 }
 
+/// Whether a line fits the terminal. A command is never broken, so that it can be copied.
+pub(crate) fn fits(line: &str) -> bool {
+    columns(line) <= WIDEST || line.trim_start().starts_with("nats ")
+}
+
 /// The part of a line from one column to another.
 pub(crate) fn slice(line: &str, from: usize, to: usize) -> String {
     let mut at = 0;

@@ -113,6 +113,6 @@ fn outputs(book: &mut Book) -> Any<()> {
         &["analyze", good, "--report", "json=DIR/reports/report.json"],
         2,
     )?;
-    book.add("a report without a format", &["analyze", good, "--report", "report.json"], 2)?;
+    book.add("a report without a format", &["analyze", good, "--report", "report"], 2)?;
     book.add("a report onto a full disk", &["analyze", good, "--report", "json=/dev/full"], 2)
 }

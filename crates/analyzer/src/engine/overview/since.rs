@@ -33,7 +33,7 @@ pub(super) fn began(findings: &[&Finding], names: &Names, end: &str) -> Sentence
     findings.sort_by_key(|finding| finding.opened.moment.epoch);
     let mut brackets: Vec<(String, Vec<&Subject>)> = Vec::new();
     for finding in findings {
-        let first = second_beside(&finding.opened.moment.time, end);
+        let first = second_beside(&finding.began_by().time, end);
         let bracket = match &finding.opened.last_good {
             Some(good) => format!("between {} and {first}", second_beside(&good.time, end)),
             None => format!("at or before {first}"),

@@ -29,10 +29,9 @@ pub(super) fn of(finding: &Finding, named: &Sentence, when: &str) -> Vec<Sentenc
 
 /// The time in which findings began, to end a sentence with.
 pub(super) fn when(findings: &[&Finding], end: &str) -> String {
-    let opened = || findings.iter().map(|finding| &finding.opened);
-    let first = opened().map(|opened| opened.moment.time.as_str()).max().unwrap_or(end);
+    let first = findings.iter().map(|it| it.began_by().time.as_str()).max().unwrap_or(end);
     let to = second_beside(first, end);
-    let goods = opened().map(|opened| opened.last_good.as_ref());
+    let goods = findings.iter().map(|finding| finding.opened.last_good.as_ref());
     match goods.min_by_key(|good| good.map(|good| good.epoch)).flatten() {
         _ if is_unknown(first) => String::new(),
         Some(good) if !is_unknown(&good.time) => {

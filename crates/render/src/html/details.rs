@@ -19,10 +19,15 @@ pub(super) enum Place {
 
 pub(super) fn finding(page: &Page<'_>, finding: &Finding, place: Place) -> Markup {
     let why = finding.why.as_deref().filter(|_| place != Place::Further);
+    // A summary is in the present tense.
+    let is_past = !finding.is_current() && !finding.momentary;
     let what = html! {
         p {
-            @if place == Place::Only { (plain::shown(&summary(finding))) }
-            @else { b { (name(&capital(&subject::name(&finding.subject)))) } ": " (plain::shown(&finding.summary)) }
+            @if place != Place::Only {
+                b { (name(&capital(&subject::name(&finding.subject)))) }
+                @if is_past { ", when last seen" } ": " (plain::shown(&finding.summary))
+            } @else if is_past { "When last seen: " (plain::shown(&finding.summary)) }
+            @else { (plain::shown(&summary(finding))) }
             @if !finding.summary.ends_with('.') { "." }
         }
         @if let Some(why) = why { h4 { "Why it matters" } p { (prose(why)) } }

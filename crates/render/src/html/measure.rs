@@ -62,7 +62,9 @@ fn trend(page: &Page<'_>, measure: &Measure) -> Option<String> {
         return Some("back to zero".to_owned());
     }
     let direction = if rate > 0.0 { "rising" } else { "falling" };
-    if !matches!(measure.unit, Unit::Count | Unit::Bytes) {
+    // A rate says nothing of a handful of instances or replicas.
+    let is_few = measure.unit == Unit::Count && measure.last.0 < 10.0;
+    if is_few || !matches!(measure.unit, Unit::Count | Unit::Bytes) {
         return Some(direction.to_owned());
     }
     let steps = [(1.0, "s"), (60.0, "min")];

@@ -33,7 +33,7 @@ pub(super) fn section(page: &Page<'_>) -> Markup {
         0 if story.good.is_empty() => "What was seen",
         0 => "What looks good",
     };
-    parts.extend(page.system.unproven.iter().take(UNPROVEN).map(|one| ("Possibly", &one.says)));
+    parts.extend(page.system.unproven.iter().take(UNPROVEN).map(|one| ("Also seen", &one.says)));
     let has_left = !parts.is_empty() || !story.good.is_empty();
     let has_right = !story.steps.is_empty() || !story.notes.is_empty();
     let copy =

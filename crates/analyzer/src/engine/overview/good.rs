@@ -9,7 +9,7 @@ const TOPICS: [(&str, &str, &[&str]); 8] = [
     (
         "Meta group",
         "The meta group has a leader, and all of its peers are online.",
-        &["META_001", "META_002", "META_003", "META_006"],
+        &["META_001", "META_002", "META_006"],
     ),
     (
         "Replicas",

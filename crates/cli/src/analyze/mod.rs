@@ -36,6 +36,9 @@ use crate::{interrupt, results};
 use format::{Format, report_target};
 use outcome::Outcome;
 
+/// Most MiB of recordings whose changes a page marks. Finding them takes a second pass, which is slower than the checks.
+const COMPARED_MIB: u64 = 64;
+
 const EXAMPLES: &str = "\
 Examples:
   hindsight analyze recordings
@@ -250,6 +253,15 @@ fn changes(
     options: &Options,
 ) -> Result<Vec<Changed>, CliError> {
     if !args.writes(&[Format::Html]) {
+        return Ok(Vec::new());
+    }
+    if intake.epochs.iter().map(|epoch| epoch.extent().1).sum::<u64>() > COMPARED_MIB << 20 {
+        if intake.epochs.len() > 1 {
+            let text = format!(
+                "above {COMPARED_MIB} MiB of recordings, the page does not mark what changed; `hindsight timeline` lists it"
+            );
+            print_message("note", &text);
+        }
         return Ok(Vec::new());
     }
     let progress = Progress::count("comparing");

@@ -88,15 +88,22 @@ pub(crate) fn run(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, C
     Ok(ExitCode::SUCCESS)
 }
 
-/// A person is told of an event once, and not of findings that restate another. A program gets every entry.
+/// A person is told of an event once, and not of a finding that restates one that has begun. A program gets every entry.
 fn without_repetitions(all: &mut Vec<Happened>) {
+    let opened = |one: &Happened| match &one.what {
+        Kind::Opened { finding, .. } => Some((finding.clone(), one.time)),
+        _ => None,
+    };
+    let began: BTreeMap<String, Timestamp> = all.iter().filter_map(opened).collect();
     let mut told = BTreeSet::new();
     all.retain(|one| match &one.what {
         Kind::Opened { finding, momentary, told_by, .. } => {
-            if *momentary || told_by.is_some() {
+            let other = told_by.as_ref().and_then(|other| began.get(other));
+            let restates = other.is_some_and(|other| *other <= one.time);
+            if *momentary || restates {
                 told.insert(finding.clone());
             }
-            told_by.is_none()
+            !restates
         }
         Kind::Closed { finding, .. } => !told.contains(finding),
         _ => true,

@@ -10,6 +10,7 @@ use nats_hindsight_model::order::Order as _;
 use rayon::ThreadPool;
 
 use super::by_subject::BySubject;
+use super::display::show_name;
 use super::findings::{Epochs, findings};
 use super::fold::Fold;
 use super::intervals::Intervals;
@@ -18,7 +19,7 @@ use super::observe::observe;
 use super::options::{Checks, Extent, Options};
 use super::overview::Caveat;
 use super::range::Range;
-use super::report::{order, show_name};
+use super::report::order;
 use super::timeline::{Timeline, Track};
 use super::unknowns::Unknowns;
 use super::{EngineError, overview, pool};

@@ -22,6 +22,7 @@
 mod by_subject;
 mod collector_gaps;
 mod coverage;
+mod display;
 mod figures;
 mod findings;
 mod fold;

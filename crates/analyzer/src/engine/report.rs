@@ -1,12 +1,12 @@
 //! Makes the report of one system from everything that the checks said.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use nats_hindsight_model::order::Order as _;
 use rayon::ThreadPool;
-use smol_str::SmolStr;
 
+use super::display::{show_name, show_names};
 use super::findings::{Epochs, findings, why_it_matters};
 use super::fold::Fold;
 use super::intervals::Intervals;
@@ -147,49 +147,4 @@ pub(super) fn order(finding: &Finding) -> impl Ord + '_ {
         finding.code,
         &finding.subject,
     )
-}
-
-/// Shows accounts and users by name if one is known. Until here they are known by id, because a name
-/// may be in one epoch and not in the next.
-fn show_names(report: &mut SystemReport, names: &BTreeMap<SmolStr, SmolStr>) {
-    let findings = report.findings.iter_mut().map(|finding| &mut finding.subject);
-    let unknowns = report
-        .unknowns
-        .iter_mut()
-        .flat_map(|unknown| unknown.subjects.iter_mut().chain(&mut unknown.hides));
-    let blind =
-        report.blind.iter_mut().flat_map(|blind| blind.subjects.iter_mut().chain(&mut blind.by));
-    let exceptions = report.exceptions.iter_mut().map(|exception| &mut exception.subject);
-    let unseen = report.unseen.iter_mut().flat_map(|unseen| &mut unseen.subjects);
-    let all = findings.chain(unknowns).chain(blind).chain(exceptions).chain(unseen);
-    all.for_each(|subject| show_name(subject, names));
-}
-
-pub(super) fn show_name(subject: &mut Subject, names: &BTreeMap<SmolStr, SmolStr>) {
-    rename(subject, |id| names.get(id).cloned());
-}
-
-/// A subject as checks know it, with ids in place of the names of its account and user.
-pub(super) fn by_ids(subject: &Subject) -> Subject {
-    let mut subject = subject.clone();
-    rename(&mut subject, |id| Some(id.clone()));
-    subject
-}
-
-fn rename(subject: &mut Subject, name_of: impl Fn(&SmolStr) -> Option<SmolStr>) {
-    let names_with_ids: &mut [(&mut SmolStr, &SmolStr)] = match subject {
-        Subject::Service { account, account_id, .. }
-        | Subject::Account { account, account_id }
-        | Subject::Stream { account, account_id, .. }
-        | Subject::Consumer { account, account_id, .. } => &mut [(account, account_id)],
-        Subject::User { account, account_id, user, user_id } => {
-            &mut [(account, account_id), (user, user_id)]
-        }
-        _ => &mut [],
-    };
-    for (shown, id) in names_with_ids {
-        if let Some(name) = name_of(id) {
-            **shown = name;
-        }
-    }
 }

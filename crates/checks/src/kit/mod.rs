@@ -13,7 +13,7 @@
 //! | `ended` | closed connections, and why they ended |
 //! | `link`, `programs` | one connection of any kind; clients counted, grouped by program and cited |
 //! | `attendance`, `history`, `identity`, `hidden` | who answered now and before, who is who, and why a subject cannot be judged |
-//! | `level`, `counter`, `expiry`, `group`, `member`, `quorum`, `monitor` | what many checks judge alike |
+//! | `level`, `counter`, `expiry`, `group`, `member`, `quorum`, `quorum_findings`, `monitor` | what many checks judge alike |
 
 mod account;
 mod account_clients;
@@ -42,6 +42,7 @@ mod outcome;
 mod process;
 mod programs;
 mod quorum;
+mod quorum_findings;
 mod routes;
 mod rows;
 mod server;
@@ -79,7 +80,8 @@ pub(crate) use meta::{MetaMember, ON_META_GROUPS};
 pub(crate) use outcome::{Bad, Judged, Outcome, report};
 pub(crate) use process::scan_processes;
 pub(crate) use programs::{Measured, Programs, client_named};
-pub(crate) use quorum::{Lead, explained, lost_quorum, quorum, silence, silent_member};
+pub(crate) use quorum::{Lead, lost_quorum, quorum, silent_member};
+pub(crate) use quorum_findings::{explained, silence};
 pub(crate) use routes::{Mesh, ON_ROUTES, Pair, RouteCheck, scan_routes};
 pub(crate) use rows::{scan, scan_both};
 pub(crate) use server::{ON_CLIENTS, ON_HEALTH, ON_SERVER_LOAD, ON_SERVERS, neighbours};

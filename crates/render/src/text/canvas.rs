@@ -208,19 +208,17 @@ fn pieces(word: &str, columns: usize) -> Vec<String> {
     if !word.is_empty() && plain::width(word) <= columns {
         return vec![plain::shown(word)];
     }
-    let mut pieces: Vec<String> = Vec::new();
+    let (mut pieces, mut line) = (Vec::new(), String::new());
     for c in word.chars().map(|c| plain::shown(c.encode_utf8(&mut [0; 4]))) {
-        match pieces.last_mut() {
-            // Combining marks have no width, so the length needs a limit of its own.
-            Some(last)
-                if last.len() < columns * 16
-                    && plain::width(last) + plain::width(&c) <= columns =>
-            {
-                last.push_str(&c);
-            }
-            _ => pieces.push(c),
+        if !line.is_empty() && plain::width(&line) + plain::width(&c) > columns {
+            // A path or a subject is easier to read if it breaks after a dot.
+            let dot = line.rfind(['.', ',']).map(|at| at + 1).filter(|at| *at > line.len() / 2);
+            let rest = line.split_off(dot.unwrap_or(line.len()));
+            pieces.push(std::mem::replace(&mut line, rest));
         }
+        line.push_str(&c);
     }
+    pieces.push(line);
     pieces
 }
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use smol_str::SmolStr;
 
 use super::read::Sample;
-use crate::engine::report::show_name;
+use crate::engine::display::show_name;
 use crate::report::{Amount, Contributor, Finding, Sentence, Subject};
 
 const MOST: usize = 3;

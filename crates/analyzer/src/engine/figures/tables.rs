@@ -9,7 +9,7 @@ use super::flags::worse;
 use super::rank::{self, Ranked};
 use super::read::sum;
 use super::rows::Moment;
-use crate::engine::report::show_name;
+use crate::engine::display::show_name;
 use crate::report::{ConnectionValues, Pause, RowGroup, StreamValues, Table, TableRow, Tables};
 
 /// Consumers under a stream.

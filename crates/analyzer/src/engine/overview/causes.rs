@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use nats_hindsight_model::order::IntoMap as _;
 
 use super::caveat::SERVER_LOST;
-use crate::engine::report::by_ids;
+use crate::engine::display::by_ids;
 use crate::registry::Rules;
 use crate::report::{Finding, Subject};
 

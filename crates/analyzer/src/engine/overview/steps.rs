@@ -1,6 +1,6 @@
 //! The steps of a finding with their commands. Once it is over, the step is to find its cause.
 
-use crate::report::{Advice, Command, Finding, Invocation, Sentence, Subject};
+use crate::report::{Advice, Command, Finding, Invocation, Sentence, Severity, Subject};
 use crate::words::{is_unknown, second_beside};
 
 /// `named` names its subject, and `end` is the time of the last epoch.
@@ -21,6 +21,9 @@ pub(super) fn complete(finding: &mut Finding, named: &Sentence, end: &str) {
 pub(super) fn of(finding: &Finding, named: &Sentence, when: &str) -> Vec<Sentence> {
     if finding.closed.is_some() && !finding.momentary {
         let find = finding.claim.afterwards_about(named);
+        if find.is_none() && finding.worst_severity == Severity::Info {
+            return vec!["nothing: it is over".into()];
+        }
         return vec![find.unwrap_or_else(|| read_logs(&finding.subject, named)).text(when)];
     }
     let step = |step: &Advice| step.about(named).text(if step.has_time { when } else { "" });

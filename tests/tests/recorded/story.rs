@@ -196,3 +196,16 @@ fn a_finding_keeps_what_it_said_when_it_opened() {
     assert!(peer.says.to_string().contains(" 5 min "), "{}", peer.says);
     assert!(!peer.first_said.as_ref().unwrap().to_string().contains(" min "));
 }
+
+#[test]
+fn a_warning_that_became_info_is_no_all_clear() {
+    let checks = vec![registry::find("SKEW_001").unwrap()];
+    let judged = judge_opened(
+        &Recording::fixture("server-faults").open(),
+        Options { checks, ..Options::default() },
+    );
+    let system = &judged.report.systems[0];
+    let severities = (system.findings[0].worst_severity, system.headline.severity);
+    assert_eq!(severities, (Severity::Warning, Some(Severity::Info)));
+    assert!(system.headline.says.to_string().starts_with("Cluster A has different values"));
+}

@@ -141,7 +141,13 @@ pub(super) fn weight(event: &Event) -> (Severity, bool) {
 
 /// Whether the findings of a row only say what could be better.
 pub(super) fn is_advice(line: &Line) -> bool {
-    advises(line.code, line.severity)
+    let was_worse = line.marks.iter().any(|mark| ["warning", "critical"].contains(&mark.2));
+    advises(line.code, line.severity) && !was_worse
+}
+
+/// Whether no finding ever was more than information. One that has become milder still sets the exit code.
+pub(super) fn are_mild(findings: &[Finding]) -> bool {
+    findings.iter().all(|finding| finding.worst_severity == Severity::Info)
 }
 
 /// Whether a finding of this check and severity only says what could be better.

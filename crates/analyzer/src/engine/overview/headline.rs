@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::caveat::{Caveat, joined};
-use super::events::is_advice;
+use super::events::{are_mild, is_advice};
 use super::told::{Told, lasts};
 use super::{not_seen, since, totals};
 use crate::report::{
@@ -39,7 +39,9 @@ pub(super) fn headline(
             Some(lead) if is_urgent => {
                 with_lead(events, lead, &unconfirmed_outage(report, lead), of_input, false)
             }
-            Some(lead) => with_lead(events, lead, &before, of_input, is_clear),
+            Some(lead) => {
+                with_lead(events, lead, &before, of_input, is_clear && are_mild(&report.findings))
+            }
             None if is_clear => all_clear(report),
             None => joined(caveat.clone(), &without_findings(report, of_input)),
         },
@@ -65,7 +67,7 @@ fn with_lead(
     lead: &Told<'_>,
     before: &Sentence,
     of_input: &Caveat,
-    is_clear: bool,
+    is_healthy: bool,
 ) -> Sentence {
     // The caveat says more of a hung server than its finding does without the detail.
     if lead.severity > Severity::Info && lead.findings().all(|finding| of_input.tells(finding)) {
@@ -81,7 +83,7 @@ fn with_lead(
     let caveat = joined(before.clone(), &of_input.sentences(&said));
     if lead.severity > Severity::Info || names_server {
         joined(says, &caveat)
-    } else if is_clear {
+    } else if is_healthy {
         joined("No warnings.".into(), &says)
     } else {
         joined(caveat, &says)

@@ -61,8 +61,8 @@ pub(super) fn began(findings: &[&Finding], names: &Names, end: &str) -> Sentence
 pub(super) fn at_end(event: &Told<'_>, end: &str) -> Sentence {
     let End { lasts: lasting, unseen, mut over } = End::of(event, end);
     // Where a cause is over and its effects are not, those that ended with it add nothing.
-    let origin = event.origin();
-    let is_cause = |finding: &&Finding| origin.iter().any(|cause| cause.id == finding.id);
+    let origin: BTreeSet<&str> = event.origin().iter().map(|cause| cause.id.as_str()).collect();
+    let is_cause = |finding: &&Finding| origin.contains(finding.id.as_str());
     if over.iter().any(is_cause) && lasting.len() + unseen.len() > 0 {
         over.retain(is_cause);
     }

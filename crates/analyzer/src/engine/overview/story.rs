@@ -2,6 +2,7 @@
 //! from what checks claim and from the links between their findings.
 
 use super::caveat::{Caveat, joined};
+use super::events::are_mild;
 use super::says::sources;
 use super::told::{Clause, Told};
 use super::{good, headline, plan, since};
@@ -16,7 +17,7 @@ const OTHERS: usize = 2;
 /// `events` are in the order of the report.
 pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat) -> Story {
     let steps = plan::steps(report, events, caveat);
-    let is_healthy = events.iter().all(|event| event.severity == Severity::Info)
+    let is_healthy = are_mild(&report.findings)
         && report.unproven.is_empty()
         && caveat.sentences(&[]).is_empty();
     let good = if is_healthy { good::good(report) } else { Vec::new() };

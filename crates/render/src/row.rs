@@ -101,7 +101,7 @@ pub(super) struct Entry<'a> {
 pub(super) fn entries(system: &SystemReport) -> impl Iterator<Item = Entry<'_>> {
     let findings: BTreeMap<&str, &Finding> =
         system.findings.iter().map(|finding| (finding.id.as_str(), finding)).collect();
-    let end = system.epochs.last().map_or("", |epoch| epoch.time.as_str());
+    let end = system.end();
     system.events.iter().flat_map(Event::each_row).map(move |EventRow { ids, line, .. }| {
         let of_row = ids.iter().filter_map(|id| findings.get(id.as_str()));
         let latest = of_row.clone().map(|finding| &finding.last_seen.time).max();

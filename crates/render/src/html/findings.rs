@@ -3,7 +3,7 @@
 use maud::{Markup, html};
 
 use super::details::{self, Place};
-use super::inline::{command_line, mark, name, opening, says};
+use super::inline::{command_line, mark, name, says};
 use super::{Page, bars, notes};
 use crate::{overview, subject};
 use nats_hindsight_analyzer::plain;
@@ -67,7 +67,7 @@ pub(super) fn section<'a>(page: &Page<'a>, changes: &Markup) -> Markup {
                 details class="more" {
                     summary {
                         (count(infos.len(), "note or suggestion", "notes and suggestions")) " "
-                        span { (says(&opening(&preview(&infos)))) }
+                        span { (says(&preview(&infos).capitalized())) }
                     }
                     (closed(&infos))
                 }
@@ -164,7 +164,7 @@ fn draw(page: &Page<'_>, row: &Row<'_>, in_full: usize, starts_open: bool) -> Ma
             summary class="row" {
                 (mark(line.severity, line.open && !line.momentary))
                 span class=[is_effect.then_some("effect")] {
-                    @if *is_effect { (says(&line.says)) } @else { (says(&opening(&line.says))) }
+                    @if *is_effect { (says(&line.says)) } @else { (says(&line.says.capitalized())) }
                     @if line.times > 1 { span class="soft" { " ×" (line.times) } }
                 }
                 (bars::finding(page.system, line, &page.axis))

@@ -45,14 +45,7 @@ pub(super) fn in_full(sentence: &Sentence) -> Markup {
         Some(Piece::Name(_)) => false,
         None => true,
     };
-    html! { (says(&opening(sentence))) @if !is_ended { "." } }
-}
-
-/// The sentence with a capital letter, unless it begins with the name of a setting such as `max_payload`.
-pub(super) fn opening(sentence: &Sentence) -> Sentence {
-    let text = sentence.to_string();
-    let is_setting = text.split(' ').next().is_some_and(|word| word.contains('_'));
-    if is_setting { sentence.clone() } else { sentence.capitalized() }
+    html! { (says(&sentence.capitalized())) @if !is_ended { "." } }
 }
 
 /// A name from the recording. If it could run from right to left, `bdi` keeps that to itself.

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::caveat::joined;
 use super::names::Names;
+use super::says::subjects;
 use super::told::{Told, lasts};
 use crate::report::{Finding, Sentence, Subject};
 use crate::words::{is_unknown, second_beside};
@@ -67,15 +68,13 @@ pub(super) fn at_end(event: &Told<'_>, end: &str) -> Sentence {
         over.retain(is_cause);
     }
     let is_mixed = [&lasting, &unseen, &over].iter().filter(|part| !part.is_empty()).count() > 1;
-    let part = |findings: &[&Finding], words: String| {
-        let subjects: Vec<&Subject> = findings.iter().map(|finding| &finding.subject).collect();
-        match findings {
-            [] => Sentence::default(),
-            _ if is_mixed => {
-                Sentence::from("For ").then(&event.names.of(&subjects)).text(", it ").text(&words)
-            }
-            _ => Sentence::from("It ").text(&words),
-        }
+    let part = |findings: &[&Finding], words: String| match findings {
+        [] => Sentence::default(),
+        _ if is_mixed => Sentence::from("For ")
+            .then(&event.names.of(&subjects(findings)))
+            .text(", it ")
+            .text(&words),
+        _ => Sentence::from("It ").text(&words),
     };
     let now = second_beside(end, end);
     let parts = [

@@ -31,7 +31,7 @@ pub struct Decoded<'a> {
 
 /// Decodes a text file. This never fails, so a caller that may get binary data checks [`is_text`] first.
 pub fn decode(bytes: &[u8]) -> Decoded<'_> {
-    let (encoding, mark) = Encoding::for_bom(bytes).unwrap_or_else(|| (unmarked(bytes), 0));
+    let (encoding, mark) = of(bytes);
     let mut rest = &bytes[mark..];
     if encoding == UTF_16BE {
         return Decoded { text: encoding.decode_without_bom_handling(rest).0, guessed_at: None };
@@ -142,6 +142,11 @@ pub fn is_text(head: &[u8]) -> bool {
     let text = decode(head).text;
     // Terminal captures hold a few other control characters.
     text.chars().filter(is_binary).count() * 32 <= text.chars().count()
+}
+
+/// The encoding that a file begins in, and the length of its byte order mark.
+pub(crate) fn of(bytes: &[u8]) -> (&'static Encoding, usize) {
+    Encoding::for_bom(bytes).unwrap_or_else(|| (unmarked(bytes), 0))
 }
 
 /// The encoding of a file without a byte order mark. In UTF-16, every second byte of ASCII text is zero.

@@ -4,7 +4,7 @@
 //! [`gather`] finds the artifacts of `nats audit gather` among them, each with its server, account
 //! and stream. [`document`] takes a JSON document apart and recognises replies that were saved by
 //! hand. `pasted` finds replies in any text, `tool` reads the text output of `nats`, and both return the types of
-//! `reading`.
+//! `reading`. `log` finds the lines of nats-server in a log.
 //!
 //! Nothing here interprets a reply, and nothing is ever written to disk. Whatever cannot be used is
 //! reported as a [`Problem`] and affects nothing else.
@@ -14,6 +14,8 @@ pub mod document;
 #[doc(hidden)]
 pub mod encoding;
 pub mod gather;
+#[doc(hidden)]
+pub mod log;
 #[doc(hidden)]
 pub mod pasted;
 pub mod problem;

@@ -6,6 +6,7 @@ use flate2::read::MultiGzDecoder;
 use nats_hindsight_snapshot::format::{Limits, ReadAt};
 
 use super::contents::{Container, Kind};
+use super::diversion::{Diversion, Sifted};
 use super::entry::Location;
 use super::listing::{Listing, NewEntry};
 use super::tar;
@@ -42,9 +43,9 @@ pub(super) fn open(
     source: &dyn ReadAt,
     size: u64,
     compression: Compression,
-    limits: &Limits,
+    (limits, to): (&Limits, Option<&mut dyn Diversion>),
 ) -> io::Result<Container> {
-    let (held, problem) = unpack(source, size, compression, limits)?;
+    let (held, problem) = unpack(source, size, compression, (limits, to))?;
     let length = held.len() as u64;
     let mut listing = Listing::new(limits, size);
     if let Some(problem) = problem {
@@ -73,20 +74,24 @@ fn unpack(
     source: &dyn ReadAt,
     size: u64,
     compression: Compression,
-    limits: &Limits,
+    (limits, to): (&Limits, Option<&mut dyn Diversion>),
 ) -> io::Result<(Vec<u8>, Option<Problem>)> {
-    let stored = StoredReader { source, at: 0, failed: None };
+    let stored = StoredReader::new(source, 0);
+    let collect = |reader: &mut dyn Read| match to {
+        Some(to) => collect(&mut Sifted::new(reader, size, limits, to), size, limits),
+        None => collect(reader, size, limits),
+    };
     match compression {
         Compression::Gzip => {
             let mut reader = MultiGzDecoder::new(stored);
-            let (held, problem) = collect(&mut reader, size, limits);
+            let (held, problem) = collect(&mut reader);
             let failed = reader.get_mut().failed.take();
             failed.map_or(Ok((held, problem)), Err)
         }
         Compression::Zstd => {
             let mut reader = zstd::stream::read::Decoder::new(stored)?;
             reader.window_log_max(limits.max_window_log)?;
-            let (held, problem) = collect(&mut reader, size, limits);
+            let (held, problem) = collect(&mut reader);
             let failed = reader.get_mut().get_mut().failed.take();
             failed.map_or(Ok((held, problem)), Err)
         }
@@ -148,11 +153,17 @@ impl ReadAt for Unpacked<'_> {
     }
 }
 
-/// Reads a source from its start, and keeps the error if the source itself cannot be read.
-struct StoredReader<'a> {
+/// Reads a source from an offset on, and keeps the error if the source itself cannot be read.
+pub(super) struct StoredReader<'a> {
     source: &'a dyn ReadAt,
     at: u64,
     failed: Option<io::Error>,
+}
+
+impl<'a> StoredReader<'a> {
+    pub(super) fn new(source: &'a dyn ReadAt, at: u64) -> Self {
+        Self { source, at, failed: None }
+    }
 }
 
 impl Read for StoredReader<'_> {

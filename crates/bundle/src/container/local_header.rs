@@ -1,5 +1,7 @@
 //! The local header in front of every entry of a ZIP archive.
 
+use std::io::{self, Read};
+
 use super::entry::Refusal;
 
 /// Length of a local header without name and extra fields.
@@ -55,6 +57,14 @@ impl<'a> LocalHeader<'a> {
     pub(super) fn has_descriptor(&self) -> bool {
         self.flags & 8 != 0
     }
+}
+
+/// Reads past the header at the start of a stream.
+pub(super) fn skip(stream: &mut dyn Read) -> io::Result<()> {
+    let mut fixed = [0; FIXED];
+    stream.read_exact(&mut fixed)?;
+    let rest = u64::from(u16_at(&fixed, 26)) + u64::from(u16_at(&fixed, 28));
+    io::copy(&mut stream.take(rest), &mut io::sink()).map(drop)
 }
 
 /// Why a header cannot be parsed.

@@ -13,6 +13,7 @@ mod chunks;
 mod compact;
 mod compressed;
 mod contents;
+mod diversion;
 mod entry;
 mod listing;
 mod local_header;
@@ -31,6 +32,8 @@ use nats_hindsight_snapshot::format::{Limits, ReadAt};
 
 pub use compact::CompactEntries;
 pub use contents::{Container, Kind};
+#[doc(hidden)]
+pub use diversion::{Diversion, whole};
 pub use entry::{Entry, Refusal};
 pub use reader::Reader;
 
@@ -46,11 +49,33 @@ impl Container {
     /// Fails only if the source itself cannot be read. Problems inside the container are in
     /// [`Self::problems`].
     pub fn open(source: &dyn ReadAt, limits: &Limits) -> io::Result<Option<Self>> {
+        Self::list(source, limits, None)
+    }
+
+    /// The same, but long entries that `to` wants are handed to it and never held.
+    #[doc(hidden)]
+    pub fn open_diverting(
+        source: &dyn ReadAt,
+        limits: &Limits,
+        to: &mut dyn Diversion,
+    ) -> io::Result<Option<Self>> {
+        let mut container = Self::list(source, limits, Some(to))?;
+        if let Some(container) = &mut container {
+            container.divert(source, to);
+        }
+        Ok(container)
+    }
+
+    fn list(
+        source: &dyn ReadAt,
+        limits: &Limits,
+        to: Option<&mut dyn Diversion>,
+    ) -> io::Result<Option<Self>> {
         let size = source.size()?;
         let mut head = Vec::new();
         read_up_to(source, 0, tar::BLOCK, &mut head)?;
         if let Some(compression) = compressed::Compression::of(&head) {
-            return compressed::open(source, size, compression, limits).map(Some);
+            return compressed::open(source, size, compression, (limits, to)).map(Some);
         }
         let mut listing = Listing::new(limits, size);
         if tar::is_header(&head) {

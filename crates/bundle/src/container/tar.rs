@@ -25,6 +25,23 @@ pub(super) fn is_header(block: &[u8]) -> bool {
     number(&block[148..156]) == Some(sum)
 }
 
+/// How many bytes follow a header, and whether they are a file; `None` if the block is no header.
+pub(super) fn data(block: &[u8]) -> Option<(u64, bool)> {
+    let length = number(&block.get(..BLOCK).filter(|it| is_header(it))?[124..136])?;
+    Some((
+        if (b'1'..=b'6').contains(&block[156]) { 0 } else { length },
+        matches!(block[156], b'0' | 0),
+    ))
+}
+
+/// Changes a header so that its entry has no bytes.
+pub(super) fn make_empty(header: &mut [u8]) {
+    header[124..136].copy_from_slice(b"00000000000\0");
+    header[148..156].fill(b' ');
+    let sum: u32 = header.iter().copied().map(u32::from).sum();
+    header[148..155].copy_from_slice(format!("{sum:06o}\0").as_bytes());
+}
+
 /// Lists all entries of an archive.
 pub(super) fn list(source: &dyn ReadAt, size: u64, listing: &mut Listing<'_>) -> io::Result<()> {
     let mut walk = Walk { source, size, at: 0, extensions: Extensions::default(), damage: None };

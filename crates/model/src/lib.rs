@@ -11,6 +11,7 @@
 //! | [`rows`] | what servers report of themselves, of streams and consumers, column by column |
 //! | [`settings`], [`version`] | settings of servers, and how versions compare |
 //! | [`connection_lists`], [`events`] | lists of connections, and events that servers publish |
+//! | `logs` | logs of nats-server, as runs and bursts of lines |
 //! | [`expected`] | the servers and services that the collector expected |
 //! | [`systems`], [`clocks`] | which epochs are of one system, and in which order |
 //! | [`order`] | one sort for all who need an order |
@@ -25,6 +26,8 @@ pub mod epoch;
 pub mod events;
 pub mod expected;
 pub mod intake;
+#[doc(hidden)]
+pub mod logs;
 pub mod order;
 mod parts;
 mod renamed;

@@ -13,6 +13,7 @@ use nats_hindsight_snapshot::Digest;
 use nats_hindsight_snapshot::format::ReadAt;
 use nats_hindsight_snapshot::format::source::read_up_to;
 
+use super::attached::Attached;
 use super::input::{Input, InputSource, Outcome};
 use crate::order::Order as _;
 
@@ -49,6 +50,7 @@ pub(super) struct ListedInput {
     pub(super) kind: &'static str,
     pub(super) bytes: u64,
     pub(super) outcome: Outcome,
+    pub(super) attached: Attached,
     /// Position of the archive that it is in.
     pub(super) within: Option<usize>,
 }
@@ -65,7 +67,7 @@ pub(super) fn inputs(listed: Vec<ListedInput>) -> Inputs {
     LazyLock::new(Box::new(move || {
         let mut inside: BTreeMap<Option<usize>, Vec<Input>> = BTreeMap::new();
         for (at, listed) in listed.into_iter().enumerate().rev() {
-            let ListedInput { path, digest, kind, bytes, outcome, within } = listed;
+            let ListedInput { path, digest, kind, bytes, outcome, attached, within } = listed;
             let digest = match digest.map(InputDigest::wait) {
                 Some(Ok(digest)) => digest,
                 // Pages that could not be read have problems of their own.
@@ -80,6 +82,7 @@ pub(super) fn inputs(listed: Vec<ListedInput>) -> Inputs {
                 bytes,
                 outcome,
                 entries,
+                attached,
             });
         }
         sorted(inside.remove(&None).unwrap_or_default())

@@ -11,6 +11,8 @@ use nats_hindsight_snapshot::format::source::read_up_to;
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::attached::Attached;
+use super::kinds::Folded;
 use super::problem::Problem;
 
 /// One input, whether it was read or not.
@@ -21,7 +23,7 @@ pub struct Input {
     /// `sha256:` and the digest of its bytes, or `unknown:` and the reason.
     pub digest: String,
     /// `snapshot`, `archive` (of `nats audit gather`), `bundle` (an archive of other inputs),
-    /// `replies` (saved by hand, or printed by the `nats` tool), `empty` or `foreign`.
+    /// `replies` (saved by hand, or printed by the `nats` tool), `log`, `empty` or `foreign`.
     pub kind: &'static str,
     /// How many bytes it has.
     pub bytes: u64,
@@ -31,6 +33,8 @@ pub struct Input {
     /// The files in it, if it is an archive of other inputs.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub entries: Vec<Input>,
+    #[serde(skip)]
+    pub(super) attached: Attached,
 }
 
 /// What a file was read as, or why it was not read.
@@ -91,6 +95,8 @@ pub(super) enum Content {
     Held(Arc<[u8]>),
     /// In the files of an unpacked archive of `nats audit gather`, each with its name in the archive.
     Unpacked(Arc<[(String, InputSource)]>),
+    /// Gone: it is a log that was folded while its archive was unpacked.
+    Folded(Folded),
     /// Nowhere, because it is no file or cannot be opened.
     Unavailable(Box<Outcome>, Option<&'static str>),
 }
@@ -131,7 +137,9 @@ impl InputSource {
         Ok(match &self.content {
             Content::File(path) => Box::new(File::open(path)?),
             Content::Held(bytes) => Box::new(Arc::clone(bytes)),
-            Content::Unpacked(_) | Content::Unavailable(..) => Box::new(Arc::<[u8]>::default()),
+            Content::Unpacked(_) | Content::Folded(_) | Content::Unavailable(..) => {
+                Box::new(Arc::<[u8]>::default())
+            }
         })
     }
 

@@ -12,6 +12,7 @@
 //! An input that can be read only once (standard input, a pipe) stays in memory, still compressed.
 
 mod archive;
+mod attached;
 mod budget;
 mod digest;
 mod discover;

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use nats_hindsight_snapshot::format::{Damage, FrameAt, Limits};
 
+use super::attached::Attached;
 use super::budget::OpenBudget;
 use super::digest::{InputDigest, ListedInput};
 use super::input::{FileState, InputSource};
@@ -125,7 +126,7 @@ impl Opening<'_> {
     }
 
     fn add(&mut self, input: &InputSource, within: Option<usize>, found: Found) -> Vec<Waiting> {
-        let Found { kind, outcome, digest, frames, epochs, pieces, nested, problems } = found;
+        let Found { kind, outcome, digest, frames, epochs, pieces, log, nested, problems } = found;
         if outcome.state == FileState::Ignored && !input.explicit && is_litter(&input.name) {
             return Vec::new();
         }
@@ -134,7 +135,16 @@ impl Opening<'_> {
             Some(InputDigest::Begun(_)) | None => true,
         };
         let (path, bytes) = (input.name.clone(), input.size);
-        self.found.inputs.push(ListedInput { path, digest, kind, bytes, outcome, within });
+        let attached = Attached::of(log.filter(|_| is_new));
+        self.found.inputs.push(ListedInput {
+            path,
+            digest,
+            kind,
+            bytes,
+            outcome,
+            attached,
+            within,
+        });
         if !is_new {
             self.pieces.extend(pieces.into_iter().filter_map(Piece::repeated));
             return Vec::new();

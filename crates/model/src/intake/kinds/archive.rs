@@ -6,11 +6,11 @@ use std::sync::Arc;
 use nats_hindsight_bundle::{Container, Gather, Reader};
 use nats_hindsight_snapshot::format::{Limits, ReadAt};
 
-use super::{Candidate, Found, HEAD, PASTE};
+use super::{Candidate, Folded, Found, HEAD, PASTE, log};
 use crate::intake::archive::{assemble_gathered, of_archive};
 use crate::intake::budget::OpenBudget;
 use crate::intake::digest::{InputDigest, digest};
-use crate::intake::input::{FileState, InputSource, Outcome};
+use crate::intake::input::{Content, FileState, InputSource, Outcome};
 use crate::intake::names::{is_litter_folder, is_snapshot_name};
 
 /// How many archives may be inside each other. An archive can even contain itself.
@@ -39,9 +39,11 @@ pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
         let source = file.input.open()?;
         let digest = InputDigest::begin(file.input)?;
         let limits = Limits { max_held: may_hold(file), ..file.limits.clone() };
-        match Container::open(source.as_ref(), &limits) {
+        let mut large = log::InArchive::new(file.limits);
+        match Container::open_diverting(source.as_ref(), &limits, &mut large) {
             Ok(Some(container)) => {
-                Ok(Some(Found { digest: Some(digest), ..read(file, container, source.as_ref()) }))
+                let found = read(file, container, source.as_ref(), &large.logs);
+                Ok(Some(Found { digest: Some(digest), ..found }))
             }
             // Otherwise a folder of other files would leave a thread behind for each.
             other => digest.wait().and(other).map(|_| None),
@@ -68,14 +70,20 @@ pub(super) fn open_unpacked(
     }
     let bytes: Arc<[u8]> = bytes.into();
     let container = Container::of_files(&entries, Arc::clone(&bytes), file.limits);
-    let mut found = read(file, container, &bytes);
+    let mut found = read(file, container, &bytes, &[]);
     found.digest = Some(InputDigest::Known(digest(&bytes)?));
     found.outcome.what = found.outcome.what.replacen(GATHERED, &format!("{GATHERED}, unpacked"), 1);
     Ok(found)
 }
 
-/// Makes epochs of the runs of `nats audit gather` in an archive, and takes out all other files.
-fn read(file: &Candidate<'_>, container: Container, source: &dyn ReadAt) -> Found {
+/// Makes epochs of the runs of `nats audit gather` in an archive, and takes out all other files. `logs` are the entries that are
+/// already read, by their offsets.
+fn read(
+    file: &Candidate<'_>,
+    container: Container,
+    source: &dyn ReadAt,
+    logs: &[(u64, Folded)],
+) -> Found {
     let (input, container) = (file.input, Arc::new(container));
     if is_office_document(&container) {
         return Found::foreign(
@@ -94,6 +102,7 @@ fn read(file: &Candidate<'_>, container: Container, source: &dyn ReadAt) -> Foun
     // A gzip file that ends before its first byte of content is damaged, and not empty.
     let is_lost = |index: &usize| {
         container.name(*index).is_empty()
+            && logs.is_empty()
             && container
                 .entries()
                 .get(*index)
@@ -109,7 +118,7 @@ fn read(file: &Candidate<'_>, container: Container, source: &dyn ReadAt) -> Foun
     }
     let mut left = may_hold(file);
     found.nested =
-        others.into_iter().map(|at| take_out(input, &mut reader, at, &mut left)).collect();
+        others.into_iter().map(|at| take_out(input, &mut reader, (at, logs), &mut left)).collect();
     share(left, &mut found.nested);
     if !runs.is_empty() {
         found.outcome = match found.epochs.len() {
@@ -168,7 +177,7 @@ fn share(left: u64, nested: &mut [InputSource]) {
 fn take_out(
     input: &InputSource,
     reader: &mut Reader<'_>,
-    index: usize,
+    (index, logs): (usize, &[(u64, Folded)]),
     left: &mut u64,
 ) -> InputSource {
     let container = reader.container();
@@ -178,6 +187,14 @@ fn take_out(
         _ => format!("{}, entry {}", input.name, name.replace('\\', "/")),
     };
     let entry = container.entries().get(index);
+    if let Some((_, log)) =
+        logs.iter().find(|(offset, _)| entry.is_some_and(|it| it.offset() == *offset))
+    {
+        return InputSource {
+            content: Content::Folded(log.clone()),
+            ..InputSource::held(path, Arc::default(), false)
+        };
+    }
     let refused = entry.and_then(|entry| entry.refused);
     let not_read = |what: &str, problem| {
         InputSource::unavailable(path.clone(), Outcome::new(FileState::NotRead, what, ""), problem)

@@ -2,6 +2,7 @@
 //! what the file is, so one more kind of input is one more row.
 
 mod archive;
+mod log;
 mod snapshot;
 mod text;
 
@@ -20,7 +21,10 @@ use super::problem::Problem;
 use super::saved::Piece;
 use super::snapshot::Scanned;
 
+use crate::logs::LogFile;
+
 pub(super) use archive::is_large as is_large_archive;
+pub(super) use log::Folded;
 
 /// Bytes at the start of a file that decide which rows are tried.
 const HEAD: u64 = 512;
@@ -59,6 +63,7 @@ static KINDS: &[Kind] = &[
     kind(|it| it.starts_with(b"\x04\x22\x4d\x18"), Open::Unsupported("LZ4 data", UNPACK)),
     kind(|it| it.starts_with(b"MSCF\0\0\0\0"), Open::Unsupported("a CAB archive", UNPACK)),
     kind(is_encrypted, Open::Unsupported("encrypted data", "decrypt it and pass the result")),
+    kind(encoding::is_text, Open::With(log::open)),
     kind(|_| true, Open::With(snapshot::open)),
     kind(archive::is_zstd, Open::With(archive::open)),
     kind(archive::begins, Open::Unsupported("an archive that is damaged", "ask for it again")),
@@ -114,6 +119,7 @@ pub(super) struct Found {
     pub(super) epochs: Vec<Assembled>,
     /// Documents of a text.
     pub(super) pieces: Vec<Piece>,
+    pub(super) log: Option<Arc<LogFile>>,
     /// Files in an archive, which are inputs themselves.
     pub(super) nested: Vec<InputSource>,
     pub(super) problems: Vec<Problem>,
@@ -159,6 +165,7 @@ impl<'a> Candidate<'a> {
                 let (outcome, problems) = (Outcome::clone(why), problem.into_iter().collect());
                 return Ok(Found { kind: "foreign", outcome, problems, ..Found::default() });
             }
+            Content::Folded(log) => return Ok(log.found(self.input)),
             Content::Unpacked(files) => archive::open_unpacked(&self, files)?,
             Content::File(_) | Content::Held(_) => self.by_content()?,
         };

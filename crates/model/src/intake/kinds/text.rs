@@ -1,11 +1,11 @@
-//! Opens text: saved replies, output of the `nats` tool, and whatever else a ticket holds.
+//! Opens text: saved replies, output of the `nats` tool, lines of a log, and whatever else a ticket holds.
 
 use std::collections::BTreeMap;
 use std::io;
 
 use nats_hindsight_bundle::pasted::{self, Other, Remark, RemarkKind};
 
-use super::{Candidate, Found};
+use super::{Candidate, Found, log};
 use crate::intake::input::{FileState, InputSource, Outcome};
 use crate::intake::problem::{Problem, REPORTED_TROUBLE};
 use crate::intake::saved::Piece;
@@ -13,12 +13,39 @@ use crate::intake::saved::Piece;
 /// Most names of streams, servers and so on in the description of a file.
 const NAMES: usize = 8;
 
+const NOTHING: &str = "text without NATS replies, server logs or output of the `nats` tool";
+
 const ASK: &str = "ask for the output of `nats audit gather`, or of `curl` on `/varz` and \
                    `/jsz?consumers=true&config=true` of each server";
 
 pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
+    let bytes = file.input.read_up_to(file.limits.max_entry_length)?;
+    let Some((log, rest)) = log::in_text(&bytes, file.limits) else {
+        return Ok(Some(documents(file, &bytes)));
+    };
+    let (log, rest) = (log.found(file.input), documents(file, rest.as_bytes()));
+    // Prose around the lines needs no mention, but a key or a configuration does.
+    if rest.outcome.what == NOTHING || rest.outcome.what == outcome_of(Other::Json).what {
+        return Ok(Some(log));
+    }
+    let is_whole = [&log, &rest]
+        .iter()
+        .all(|it| matches!(it.outcome.state, FileState::Read | FileState::Ignored));
+    let is_lost = rest.outcome.state != FileState::Ignored;
+    let outcome = Outcome {
+        state: if is_whole { FileState::Read } else { FileState::PartlyRead },
+        what: format!("{}; {}", log.outcome.what, rest.outcome.what),
+        advice: rest.outcome.advice.filter(|advice| is_lost || advice != ASK),
+    };
+    let problems =
+        log.problems.into_iter().chain(rest.problems.into_iter().filter(|_| is_lost)).collect();
+    let kind = if rest.pieces.is_empty() { log.kind } else { rest.kind };
+    Ok(Some(Found { kind, outcome, problems, pieces: rest.pieces, ..log }))
+}
+
+fn documents(file: &Candidate<'_>, bytes: &[u8]) -> Found {
     let (input, limit) = (file.input, file.limits.max_entry_length);
-    let mut reading = pasted::read(&input.read_up_to(limit)?, file.limits);
+    let mut reading = pasted::read(bytes, file.limits);
     if input.size > limit {
         let text = format!(
             "it has more bytes than limit `max_entry_length`, {limit}; the rest is not read"
@@ -36,16 +63,10 @@ pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
     let mut problems: Vec<Problem> =
         reading.remarks.iter().filter_map(|it| problem(input, it)).collect();
     if pieces.is_empty() && said.is_none() && lost.is_none() {
-        let nothing = || {
-            Outcome::new(
-                FileState::Ignored,
-                "text without NATS replies or output of the `nats` tool",
-                "",
-            )
-        };
+        let nothing = || Outcome::new(FileState::Ignored, NOTHING, "");
         let mut outcome = unread.or(others.first()).cloned().unwrap_or_else(nothing);
         outcome.advice = outcome.advice.or_else(|| input.explicit.then(|| ASK.to_owned()));
-        return Ok(Some(Found::foreign(input, outcome)));
+        return Found::foreign(input, outcome);
     }
     problems.extend(
         unread.map(|it| input.problem("input_foreign", format!("a part is not read: {it}"))),
@@ -64,15 +85,17 @@ pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
     let what: Vec<String> = describe(&pieces).into_iter().chain(remarks).chain(besides).collect();
     let outcome = Outcome::new(state, what.join("; "), "");
     let kind = if is_read { "replies" } else { "foreign" };
-    Ok(Some(Found { kind, outcome, pieces, problems, ..Found::default() }))
+    Found { kind, outcome, pieces, problems, ..Found::default() }
 }
 
 /// What is said of a text that holds something else than replies. Nothing of it is quoted.
 fn outcome_of(other: Other) -> Outcome {
     let (state, what, advice) = match other {
-        Other::ServerLog => {
-            (FileState::NotRead, "a log of nats-server, which is not analyzed yet", ASK)
-        }
+        Other::ServerLog => (
+            FileState::NotRead,
+            "lines like those of a server log, in a form that is not known",
+            "ask for the log as the server wrote it",
+        ),
         Other::Kubernetes => {
             (FileState::NotRead, "Kubernetes objects, which are not analyzed yet", ASK)
         }

@@ -85,6 +85,8 @@ pub mod open {
         USER: SmolStr = "authorized_user" or Zero;
         /// JWT of the user. Servers hide those of bearer tokens since 2.11.17, 2.12.8 and 2.14.0.
         JWT: SmolStr = "jwt" or Zero, reported [(2, 2, 0)];
+        /// Port of the client.
+        PORT: u64 = "port";
     }
 }
 
@@ -117,5 +119,7 @@ pub mod closed {
         PROTOCOL: SmolStr = "type" or Zero, reported [(2, 4, 0)];
         /// User, if it was asked for. The collector hides those that a configuration names.
         USER: SmolStr = "authorized_user" or Zero;
+        /// Port of the client.
+        PORT: u64 = "port";
     }
 }

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use jiff::Timestamp;
 use smol_str::SmolStr;
 
 use crate::rows::column::{columns, types};
@@ -33,7 +34,7 @@ pub mod routing {
 
 /// Columns of [`Route`].
 pub mod route {
-    use super::{Duration, Route, SmolStr, columns};
+    use super::{Duration, Route, SmolStr, Timestamp, columns};
 
     columns! { Route:
         /// Id of the connection.
@@ -48,6 +49,12 @@ pub mod route {
         RTT: Duration = "rtt", reported [(2, 1, 0)];
         /// Bytes that wait to be sent.
         PENDING: u64 = "pending_size";
+        /// Address of the other server.
+        IP: SmolStr = "ip";
+        /// Its port, which is that of its cluster if this server made the connection.
+        PORT: u64 = "port";
+        /// When the route was connected.
+        START: Timestamp = "start", reported [(2, 1, 0)];
     }
 }
 

@@ -1,0 +1,68 @@
+//! What inputs hold besides epochs. It travels with the list of inputs.
+
+use std::sync::Arc;
+
+use super::Intake;
+use super::input::Input;
+use crate::logs::{LogFile, LogZone};
+
+/// Evidence in one input that is no epoch.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Attached {
+    pub(super) log: Option<Arc<LogFile>>,
+    /// The zones that the user gave. Each outermost input has all of them.
+    zones: Arc<[LogZone]>,
+}
+
+impl Attached {
+    pub(super) fn of(log: Option<Arc<LogFile>>) -> Self {
+        Self { log, ..Self::default() }
+    }
+}
+
+fn add_logs<'a>(inputs: &'a [Input], logs: &mut Vec<(&'a str, &'a LogFile)>) {
+    for input in inputs {
+        logs.extend(input.attached.log.as_deref().map(|log| (input.path.as_str(), log)));
+        add_logs(&input.entries, logs);
+    }
+}
+
+fn retain_logs(inputs: &mut [Input], is_kept: &dyn Fn(&str) -> bool) {
+    for input in inputs {
+        input.attached.log.take_if(|_| !is_kept(&input.path));
+        retain_logs(&mut input.entries, is_kept);
+    }
+}
+
+impl Intake {
+    /// Forgets the logs in all files but those whose path is kept.
+    #[doc(hidden)]
+    pub fn retain_logs(&mut self, is_kept: &dyn Fn(&str) -> bool) {
+        retain_logs(&mut self.inputs, is_kept);
+    }
+
+    /// Whether an input is a log of nats-server.
+    pub fn has_logs(&self) -> bool {
+        !self.logs().is_empty()
+    }
+
+    /// Says in which zones logs were written. A later zone for the same logs replaces an earlier one.
+    pub fn set_log_zones(&mut self, zones: &[LogZone]) {
+        if !zones.is_empty() {
+            let zones: Arc<[LogZone]> = zones.into();
+            self.inputs.iter_mut().for_each(|input| input.attached.zones = Arc::clone(&zones));
+        }
+    }
+
+    pub(crate) fn log_zones(&self) -> &[LogZone] {
+        self.inputs.first().map_or(&[], |input| &input.attached.zones)
+    }
+
+    /// The logs with their paths, in the order of these.
+    pub(crate) fn logs(&self) -> Vec<(&str, &LogFile)> {
+        let mut logs = Vec::new();
+        add_logs(&self.inputs, &mut logs);
+        logs.sort_by_key(|(path, _)| *path);
+        logs
+    }
+}

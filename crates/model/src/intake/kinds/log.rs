@@ -1,0 +1,163 @@
+//! Opens logs of nats-server. A small file is read whole, because it may also hold replies. A large one is streamed.
+
+use std::io::{self, Read};
+use std::sync::Arc;
+
+use nats_hindsight_bundle::container::{Diversion, whole};
+use nats_hindsight_bundle::encoding;
+use nats_hindsight_bundle::log::{self, MAX_LINE, Origin};
+use nats_hindsight_snapshot::format::Limits;
+
+use super::{Candidate, Found};
+use crate::intake::digest::InputDigest;
+use crate::intake::input::{FileState, InputSource, Outcome};
+use crate::logs::{Folder, LogFile};
+
+/// A file with more bytes than this is a log if its first 64 KiB have a line of a server, and then holds nothing else.
+const SMALL: u64 = 4 << 20;
+
+/// A log that was read.
+#[derive(Clone, Debug)]
+pub(in crate::intake) struct Folded {
+    file: Arc<LogFile>,
+    /// Why the rest of it was not read.
+    failure: Option<String>,
+}
+
+/// Folds a log in UTF-8. `on_line` gets the number of each line that belongs to it. Also returns whether the whole
+/// source is an export.
+fn fold(
+    head: &[u8],
+    source: &mut dyn Read,
+    limits: &Limits,
+    mut on_line: impl FnMut(u64),
+) -> Option<(Folded, bool)> {
+    let order = log::order(head);
+    let mut folder = Folder::new(order);
+    let summary = log::read(source, order, limits.max_text, &mut |line| {
+        if folder.add(line) {
+            on_line(line.number);
+        }
+    });
+    let failure = summary.failure.map(|error| error.to_string());
+    Some((Folded { file: Arc::new(folder.finish()?), failure }, summary.is_export))
+}
+
+/// Whether the start of a file has a line that certainly is from a server.
+fn is_log(head: &[u8]) -> bool {
+    let (text, mut is_log) = (encoding::decode(head).text, false);
+    if log::may_hold_lines(text.as_bytes()) {
+        log::read(&mut text.as_bytes(), log::Order::OldestFirst, 0, &mut |line| {
+            is_log |= matches!(line.origin, Origin::Server | Origin::Syslog);
+        });
+    }
+    is_log
+}
+
+fn stream(head: &[u8], source: &mut dyn Read, limits: &Limits) -> Option<Folded> {
+    let text = encoding::decode(head).text;
+    Some(fold(text.as_bytes(), &mut log::decoded(head, source), limits, |_| {})?.0)
+}
+
+/// Opens a large file that is a log.
+pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
+    if file.input.size <= SMALL {
+        return Ok(None);
+    }
+    let head = file.input.read_up_to(MAX_LINE as u64)?;
+    if !is_log(&head) {
+        return Ok(None);
+    }
+    let (digest, source) = (InputDigest::begin(file.input)?, file.input.open()?);
+    let mut source = Advancing { source: whole(source.as_ref()), advance: file.advance };
+    let folded = stream(&head, &mut source, file.limits);
+    Ok(folded.map(|folded| Found { digest: Some(digest), ..folded.found(file.input) }))
+}
+
+struct Advancing<'a, R> {
+    source: R,
+    advance: &'a dyn Fn(u64),
+}
+
+impl<R: Read> Read for Advancing<'_, R> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        self.source.read(into).inspect(|count| (self.advance)(*count as u64))
+    }
+}
+
+/// Folds the lines of a server in a text. Returns the rest of the text, with its lines in their places.
+pub(super) fn in_text(bytes: &[u8], limits: &Limits) -> Option<(Folded, String)> {
+    let mut text = encoding::decode(bytes).text;
+    if !log::may_hold_lines(text.as_bytes()) {
+        return None;
+    }
+    if !text.contains('\n') {
+        text = text.replace('\r', "\n").into();
+    }
+    let (mut taken, bytes) = (Vec::new(), text.as_bytes());
+    let head = &bytes[..bytes.len().min(MAX_LINE)];
+    let (folded, is_export) = fold(head, &mut &*bytes, limits, |line| taken.push(line))?;
+    let kept = |(line, number)| if taken.binary_search(&number).is_ok() { "\n" } else { line };
+    let rest = if is_export {
+        String::new()
+    } else {
+        text.split_inclusive('\n').zip(1..).map(kept).collect()
+    };
+    Some((folded, rest))
+}
+
+/// Folds the large logs in an archive while it is unpacked, so that they are never held.
+pub(super) struct InArchive<'a> {
+    limits: &'a Limits,
+    /// By the offset of their entries.
+    pub(super) logs: Vec<(u64, Folded)>,
+}
+
+impl<'a> InArchive<'a> {
+    pub(super) const fn new(limits: &'a Limits) -> Self {
+        Self { limits, logs: Vec::new() }
+    }
+}
+
+impl Diversion for InArchive<'_> {
+    fn least(&self) -> u64 {
+        SMALL
+    }
+
+    fn wants(&self, head: &[u8]) -> bool {
+        is_log(head)
+    }
+
+    fn take(&mut self, offset: u64, head: &[u8], whole: &mut dyn Read) {
+        self.logs.extend(stream(head, whole, self.limits).map(|folded| (offset, folded)));
+    }
+}
+
+impl Folded {
+    pub(in crate::intake) fn found(&self, input: &InputSource) -> Found {
+        let LogFile { lines, others, is_thinned, .. } = *self.file;
+        let count = |lines: u64| format!("{lines} {}", if lines == 1 { "line" } else { "lines" });
+        let others = if others > 0 {
+            format!(", and {} of other text", count(others))
+        } else {
+            String::new()
+        };
+        let what = format!("a log of nats-server: {}{others}", count(lines));
+        let thinned = "it has so many starts or bursts of lines that later ones were merged, and their times are less exact";
+        let cut =
+            self.failure.as_ref().map(|why| ("log_cut", format!("the rest is not read: {why}")));
+        let lost = cut.or(is_thinned.then(|| ("limit", thinned.to_owned())));
+        let outcome = match &lost {
+            Some((_, why)) => Outcome::new(FileState::PartlyRead, format!("{what}; {why}"), ""),
+            None => Outcome::read(what),
+        };
+        let problems = lost.map(|(kind, text)| input.problem(kind, text)).into_iter().collect();
+        Found {
+            kind: "log",
+            outcome,
+            problems,
+            log: Some(Arc::clone(&self.file)),
+            ..Found::default()
+        }
+    }
+}

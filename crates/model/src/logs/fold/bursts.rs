@@ -1,0 +1,168 @@
+//! Adds each line to its burst.
+
+use std::collections::HashMap;
+use std::hash::BuildHasher as _;
+use std::sync::Arc;
+
+use foldhash::fast::FixedState;
+use nats_hindsight_bundle::log::Order;
+
+use super::fragment::Fragment;
+use super::said::Said;
+use super::strand::NO_TIME;
+use crate::logs::SECOND;
+use crate::logs::burst::{About, Burst, Place};
+use crate::logs::catalogue::{CATALOGUE, Entry, Folding, Kind};
+use crate::logs::mask::cut;
+use crate::logs::matcher::Values;
+use crate::logs::tally::Tally;
+
+/// From this many bursts in a file on, a kind that has `ALWAYS` of them gets no more: its lines are added to the last
+/// burst about their subject, or else to one that names no subject. So a flood of one kind does not hide another.
+const MAX_BURSTS: usize = 30_000;
+const ALWAYS: usize = 500;
+
+/// Attempts to connect are a second apart, and those of one route pool much less.
+const NEXT_ROUND: u64 = 900_000;
+
+/// The latest burst about a subject.
+#[derive(Clone, Copy)]
+struct Open {
+    /// Its place in its fragment.
+    at: usize,
+    /// The cures of the fragment when its last line came, and the number in that line.
+    cures: u64,
+    number: u64,
+}
+
+pub(super) struct Bursts {
+    order: Order,
+    /// By a hash of fragment, kind and subject.
+    open: HashMap<u64, Open, FixedState>,
+    /// How many there are of each kind, and in all.
+    counts: Vec<usize>,
+    total: usize,
+    is_thinned: bool,
+    no_file: Arc<str>,
+}
+
+impl Bursts {
+    pub(super) fn new(order: Order) -> Self {
+        let (open, counts) = (HashMap::default(), vec![0; CATALOGUE.len()]);
+        Self { order, open, counts, total: 0, is_thinned: false, no_file: "".into() }
+    }
+
+    pub(super) const fn is_thinned(&self) -> bool {
+        self.is_thinned
+    }
+
+    pub(super) fn add(
+        &mut self,
+        (of, fragment): (usize, &mut Fragment),
+        said: &Said<'_>,
+        (time, line): (i64, u64),
+    ) {
+        let Some(entry) = said.entry else { return };
+        let hash = |it: &Values<'_>| {
+            let subject = [it.account, it.stream, it.consumer, it.peer, it.class];
+            FixedState::default().hash_one((of, entry.kind, said.link, subject))
+        };
+        // The limit on fragments also bounds the lines that tell how each process began and ended.
+        let is_full = self.total >= MAX_BURSTS
+            && self.counts[entry.kind as usize] >= ALWAYS
+            && (entry.kind > Kind::Supervisor || fragment.bursts.len() > ALWAYS);
+        let (mut values, number) = (said.values, said.number());
+        let mut key = hash(&values);
+        if is_full && !self.open.contains_key(&key) {
+            values = Values { name: values.name, address: values.address, ..Values::default() };
+            (key, self.is_thinned) = (hash(&values), true);
+        }
+        fragment.cures += u64::from(entry.folding == Folding::Cure);
+        let cures = fragment.cures;
+        let open = self.open.get(&key).copied().filter(|open| {
+            let Some(burst) = fragment.bursts.get(open.at) else { return false };
+            let continues = self.continues(entry, (burst, open), (time, number, cures));
+            self.is_thinned |= is_full && !continues;
+            continues || is_full
+        });
+        let at = open.map_or(fragment.bursts.len(), |open| open.at);
+        self.open.insert(key, Open { at, cures, number });
+        if open.is_none() {
+            self.total += 1;
+            self.counts[entry.kind as usize] += 1;
+            fragment.bursts.push(self.begin(entry, said, &values, (time, line)));
+        } else if !extend(&mut fragment.bursts[at], said, (time, line)) {
+            return;
+        }
+        let burst = &mut fragment.bursts[at];
+        burst.most = burst.most.max(number);
+        for (tally, value) in
+            [(&mut burst.names, values.name), (&mut burst.addresses, values.address)]
+        {
+            if !value.is_empty() {
+                tally.add(cut(value), ());
+            }
+        }
+    }
+
+    fn continues(
+        &self,
+        entry: &Entry,
+        (burst, open): (&Burst, &Open),
+        (time, number, cures): (i64, u64, u64),
+    ) -> bool {
+        let edge = burst.last().time;
+        let gap = if time == NO_TIME || edge == NO_TIME { 0 } else { time.abs_diff(edge) };
+        let is_within = |limit: i64| gap < limit.unsigned_abs();
+        match entry.folding {
+            Folding::Single | Folding::Cure => false,
+            Folding::Within(limit) => is_within(limit),
+            Folding::UntilCured => is_within(60 * SECOND) && cures == open.cures,
+            Folding::Attempts => {
+                let later = if self.order == Order::OldestFirst { number } else { open.number };
+                is_within(60 * SECOND) && (later != 1 || gap < NEXT_ROUND)
+            }
+        }
+    }
+
+    fn begin(
+        &self,
+        entry: &Entry,
+        said: &Said<'_>,
+        values: &Values<'_>,
+        (time, line): (i64, u64),
+    ) -> Burst {
+        let [account, stream, consumer, peer, class] =
+            [values.account, values.stream, values.consumer, values.peer, values.class]
+                .map(|it| cut(it).into());
+        let connection = said.connection.filter(|_| time != NO_TIME);
+        Burst {
+            kind: entry.kind,
+            class,
+            link: said.link,
+            about: About { account, stream, consumer, peer },
+            file: Arc::clone(&self.no_file),
+            run: 0,
+            first: Place { time, line, text: cut(said.message).to_owned() },
+            later: None,
+            count: 1,
+            most: 0,
+            names: Tally::default(),
+            addresses: Tally::default(),
+            connection: connection.map(|id| Box::new((id, cut(values.address).into(), time))),
+        }
+    }
+}
+
+/// Makes a line the last of a burst, unless a collector of logs shipped it twice.
+fn extend(burst: &mut Burst, said: &Said<'_>, (time, line): (i64, u64)) -> bool {
+    let (text, last) = (cut(said.message), burst.last());
+    if last.time == time && time != NO_TIME && time % SECOND != 0 && last.text == text {
+        return false;
+    }
+    let later = burst.later.get_or_insert_default();
+    (later.time, later.line) = (time, line);
+    text.clone_into(&mut later.text);
+    burst.count += 1;
+    true
+}

@@ -1,0 +1,120 @@
+//! What one line says.
+
+use nats_hindsight_bundle::log::{Connection, Level, Line, Link, Message, Origin, Scope};
+
+use crate::logs::catalogue::{Entry, Kind, Writer};
+use crate::logs::matcher::{self, Values};
+use crate::rows::span;
+
+/// A message with its kind and its values.
+pub(super) struct Said<'a> {
+    /// The whole message, and the part behind its connection, group or store.
+    pub(super) message: &'a str,
+    pub(super) text: &'a str,
+    pub(super) entry: Option<&'static Entry>,
+    pub(super) values: Values<'a>,
+    pub(super) link: Link,
+    /// Id of its connection.
+    pub(super) connection: Option<u64>,
+    /// The Raft node that wrote it.
+    pub(super) node: &'a str,
+}
+
+/// A part of a message that was cut at ASCII characters.
+fn text(part: &[u8]) -> &str {
+    str::from_utf8(part).unwrap_or_default()
+}
+
+impl<'a> Said<'a> {
+    pub(super) fn of(line: &Line<'_>, message: &'a str) -> Self {
+        let Message { scope, text: rest } = Message::of(message.as_bytes());
+        let rest = message.get(message.len() - rest.len()..).unwrap_or_default();
+        let link =
+            if let Scope::Connection(connection) = scope { connection.link } else { Link::None };
+        let may = |writer| match (writer, line.origin) {
+            (Writer::Supervisor, origin) => origin == Origin::Supervisor,
+            (Writer::Stderr, Origin::Bare | Origin::Syslog) => {
+                scope == Scope::Server && line.level.is_none()
+            }
+            (Writer::Stderr, _) | (_, Origin::Bare | Origin::Supervisor) => false,
+            (Writer::Server, _) => link != Link::Client,
+            (Writer::Connection, _) => true,
+        };
+        let found = matcher::find(rest, may).filter(|(entry, _)| is_plausible(entry.kind, rest));
+        let is_fatal = line.level == Some(Level::Fatal) && line.origin != Origin::Unsure;
+        let entry =
+            if is_fatal { Some(Kind::Fatal.entry()) } else { found.map(|(entry, _)| entry) };
+        let values = found.filter(|_| !is_fatal).map(|(_, values)| values).unwrap_or_default();
+        let mut said =
+            Self { message, text: rest, entry, values, link, connection: None, node: "" };
+        match scope {
+            _ if entry.is_none() => {}
+            Scope::Server => {}
+            Scope::Connection(connection) => said.add(connection),
+            Scope::Raft { node, group } => {
+                (said.node, said.values.stream) = (text(node), text(group));
+            }
+            Scope::Store { stream } => said.values.stream = text(stream),
+        }
+        // The value of an option may be a password.
+        if said.kind() == Some(Kind::OptionReloaded) {
+            let end = message.find(said.values.name).map_or(0, |at| at + said.values.name.len());
+            said.message = &message[..end];
+        }
+        said
+    }
+
+    fn add(&mut self, connection: Connection<'a>) {
+        let (account, user) = text(connection.login).split_once('/').unwrap_or_default();
+        let values = &mut self.values;
+        (values.address, self.connection) = (text(connection.address), Some(connection.id));
+        if values.name.is_empty() {
+            let name =
+                text(connection.client).splitn(3, ':').nth(2).filter(|name| !name.is_empty());
+            values.name = name.or(user.split_once(':').map(|(_, user)| user)).unwrap_or_default();
+        }
+        // Other kinds are counted by server and reason, or a thousand accounts with one line each would be no burst.
+        let is_of_account = |it: &Entry| matches!(it.kind, Kind::SlowConsumer | Kind::AccountLimit);
+        if self.entry.is_some_and(is_of_account) {
+            let named = values.account.split('/').next().filter(|named| !named.is_empty());
+            values.account = named.unwrap_or(account);
+        }
+    }
+
+    pub(super) fn kind(&self) -> Option<Kind> {
+        self.entry.map(|entry| entry.kind)
+    }
+
+    /// Whether it is from a program that writes the same header: NATS Streaming, or the exporter for Prometheus.
+    pub(super) fn is_foreign(&self) -> bool {
+        ["STREAM: ", "Prometheus exporter "].iter().any(|words| self.message.starts_with(words))
+    }
+
+    /// Its attempt or count, or its duration in milliseconds.
+    pub(super) fn number(&self) -> u64 {
+        let digits = self.values.number.bytes().filter(u8::is_ascii_digit);
+        let number = digits
+            .fold(0_u64, |sum, it| sum.saturating_mul(10).saturating_add(u64::from(it - b'0')));
+        let duration =
+            Some(self.values.duration).filter(|it| !it.is_empty()).and_then(|it| span(it, &[]));
+        duration.map_or(number, |duration| u64::try_from(duration.as_millis()).unwrap_or(u64::MAX))
+    }
+}
+
+/// The server also prints its version and the result of `--test` behind its name, and people write it in prose.
+fn is_plausible(kind: Kind, message: &str) -> bool {
+    let signs = [
+        ".conf:",
+        ".json:",
+        "rror",
+        "nvalid",
+        "unknown field",
+        "no such file",
+        "must ",
+        "require",
+        "can not",
+        "cannot",
+    ];
+    let has_place = || message.split(':').filter(|part| part.parse::<u32>().is_ok()).count() >= 2;
+    kind != Kind::ConfigRefused || has_place() || signs.iter().any(|sign| message.contains(sign))
+}

@@ -12,6 +12,7 @@
 
 mod compare;
 pub mod diff;
+mod logged;
 mod says;
 mod things;
 pub mod timeline;

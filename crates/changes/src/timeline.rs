@@ -12,12 +12,14 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::compare::{Change, What, compare};
+use crate::logged;
 use crate::things::{Thing, Things, add, tables};
 
 /// Something that happened.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 pub struct Happened {
-    /// The first epoch that shows it. It happened between that one and the one before.
+    /// The first epoch that shows it. It happened between that one and the one before. A server log gives
+    /// the exact time instead.
     #[schemars(with = "String", extend("format" = "date-time"))]
     pub time: Timestamp,
     /// Label of the system.
@@ -59,13 +61,25 @@ pub enum Kind {
     },
     /// Nothing was recorded for unusually long.
     Pause,
+    /// A server logged a start, an end, a reload or an election.
+    Logged {
+        /// The kind of the line, as `docs/log-lines.md` names it.
+        kind: &'static str,
+        /// The server that logged it.
+        server: String,
+        /// `file:line`.
+        #[serde(rename = "where")]
+        place: String,
+        /// The server by whose clock its time is; null if that is UTC.
+        clock: Option<String>,
+    },
 }
 
 impl Kind {
     const fn rank(&self) -> u8 {
         match self {
             Self::Pause => 0,
-            Self::Change(_) => 1,
+            Self::Change(_) | Self::Logged { .. } => 1,
             Self::Opened { .. } => 2,
             Self::Closed { .. } => 3,
         }
@@ -83,6 +97,7 @@ pub fn timeline(
 ) -> Result<Vec<Happened>, ExportError> {
     let report = engine::analyze(intake, &judging, progress)?;
     let mut all: Vec<Happened> = report.systems.iter().flat_map(of_report).collect();
+    all.extend(engine::logs(intake, judging.threads)?.iter().flat_map(logged::of));
     all.extend(changes(intake, judging, progress)?);
     // What changed comes before what it led to.
     all.sort_by(|a, b| (a.time, &a.system, a.what.rank()).cmp(&(b.time, &b.system, b.what.rank())));
@@ -129,7 +144,7 @@ fn of_report(system: &SystemReport) -> Vec<Happened> {
             told_by: finding.told_by.clone(),
         };
         at(
-            &finding.opened.moment.time,
+            finding.opened.moment.when(),
             finding.first_said.as_ref().unwrap_or(&finding.says).clone(),
             what,
         )
@@ -138,7 +153,7 @@ fn of_report(system: &SystemReport) -> Vec<Happened> {
         let closed = finding.closed.as_ref()?;
         let (code, how) = (finding.code, closed.how);
         let what = Kind::Closed { finding: finding.id.clone(), code, how };
-        at(&closed.moment.time, finding.says.clone(), what)
+        at(closed.moment.when(), finding.says.clone(), what)
     };
     let pause = |pause: &nats_hindsight_analyzer::report::Pause| {
         let says = format!("nothing was recorded for {}", duration_ms(pause.ms));

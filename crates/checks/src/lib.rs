@@ -7,6 +7,7 @@ mod blanks;
 mod disagreement;
 mod evidence;
 mod kit;
+mod logged;
 mod services;
 mod subjects;
 

@@ -116,7 +116,8 @@ pub(crate) fn run(args: &ExportArgs, mut loader: Loader) -> Result<ExitCode, Cli
     }
     // If standard error is closed, there is nowhere to report it.
     let _ = writeln!(io::stderr(), "{}", told(&summary, intake.problems.len()));
-    let lacks = args.require_coverage && (summary.incomplete > 0 || !intake.problems.is_empty());
+    let lacks = args.require_coverage
+        && (summary.incomplete > 0 || intake.epochs.is_empty() || !intake.problems.is_empty());
     Ok(ExitCode::from(if lacks { 4 } else { 0 }))
 }
 

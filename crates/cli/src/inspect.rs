@@ -19,9 +19,9 @@ Examples:
   hindsight inspect recordings --format json | jq '.epochs[] | select(.whole | not)'
 
 Exit codes:
-  0  at least one epoch can be read
+  0  at least one epoch or server log can be read
   2  invalid options
-  3  no epoch can be read";
+  3  no epoch or server log can be read";
 
 #[derive(Debug, Args)]
 #[command(after_help = EXAMPLES)]
@@ -61,7 +61,7 @@ pub(crate) fn run(args: &InspectArgs, rules: &Rules, color: Color) -> Result<Exi
     if survey.problems.iter().any(|problem| problem.kind == survey::CREDENTIAL_RECORDED) {
         print_message("warning", survey::REPLACE_THE_KEY);
     }
-    if survey.epochs.is_empty() {
+    if survey.epochs.is_empty() && survey.logs.is_empty() {
         let found = intake.inputs.len() + intake.problems.len();
         print_message("error", sources::no_epoch(found));
         return Ok(ExitCode::from(3));

@@ -1,6 +1,7 @@
 //! `--from`, `--to` and `--system`: the part of a recording that a command is about.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use clap::Args;
 use jiff::Timestamp;
@@ -42,10 +43,18 @@ impl Selection {
 
     /// When the epochs of the selected system start. Times without a date refer to these.
     pub(crate) fn starts(&self, intake: &Intake) -> Result<Vec<Timestamp>, CliError> {
-        Ok(match self.epochs_of_system(intake)? {
+        let mut starts = match self.epochs_of_system(intake)? {
             Some(epochs) => epochs.into_iter().map(|at| intake.epochs[at].start()).collect(),
             None => all_starts(intake),
-        })
+        };
+        if starts.is_empty() {
+            let logs = engine::logs(intake, None)?;
+            starts.extend(
+                logs.iter().filter(|logs| self.includes(&logs.label)).flat_map(engine::slice_times),
+            );
+            starts.sort_unstable();
+        }
+        Ok(starts)
     }
 
     /// The selected time range.
@@ -70,13 +79,20 @@ impl Selection {
         Ok(())
     }
 
-    /// Removes the epochs of other systems, and returns the selected time range.
+    /// Removes the epochs and logs of other systems, and returns the selected time range.
     pub(crate) fn keep_system(&self, intake: &mut Intake) -> Result<Range, CliError> {
+        let range = self.range(intake)?;
         if let Some(epochs) = self.epochs_of_system(intake)? {
+            let logs = engine::logs(intake, None)?;
+            let scenes =
+                logs.iter().filter(|logs| self.includes(&logs.label)).flat_map(|logs| &logs.scenes);
+            let files: BTreeSet<_> =
+                scenes.flat_map(|scene| &scene.servers).flat_map(|server| &server.files).collect();
+            intake.retain_logs(&|path| files.contains(&Arc::from(path)));
             let mut is_kept = (0..).map(|at| epochs.contains(&at));
             intake.epochs.retain(|_| is_kept.next() == Some(true));
         }
-        Ok(Bounds::options(self.from.as_ref(), self.to.as_ref()).select(&all_starts(intake))?)
+        Ok(range)
     }
 
     /// Removes all epochs that are not selected.
@@ -88,15 +104,21 @@ impl Selection {
 
     /// The positions of the epochs of `--system`. Without any epoch, the caller has a better message.
     fn epochs_of_system(&self, intake: &Intake) -> Result<Option<BTreeSet<usize>>, CliError> {
-        let Some(name) = self.system.as_ref().filter(|_| !intake.epochs.is_empty()) else {
+        let Some(name) =
+            self.system.as_ref().filter(|_| !intake.epochs.is_empty() || intake.has_logs())
+        else {
             return Ok(None);
         };
-        let (_, systems) = engine::systems(intake, None)?;
-        let Some(system) = systems.iter().find(|system| system.label == *name) else {
-            let known: Vec<String> = systems.iter().map(|system| system.label.clone()).collect();
-            return Err(no_such_system(name, &known));
-        };
-        Ok(Some(system.epochs.iter().map(|(at, _)| *at).collect()))
+        let ((_, systems), logs) = (engine::systems(intake, None)?, engine::logs(intake, None)?);
+        let labels =
+            systems.iter().map(|system| &system.label).chain(logs.iter().map(|logs| &logs.label));
+        let known: BTreeSet<&String> = labels.collect();
+        if !known.contains(name) {
+            return Err(no_such_system(name, &known.into_iter().cloned().collect::<Vec<_>>()));
+        }
+        let epochs =
+            systems.iter().filter(|system| system.label == *name).flat_map(|system| &system.epochs);
+        Ok(Some(epochs.map(|(at, _)| *at).collect()))
     }
 }
 

@@ -120,7 +120,9 @@ pub(crate) fn run(args: &ShowArgs, mut loader: Loader, color: Color) -> Result<E
     let mut options = loader.options(args.config.as_deref(), &args.set)?;
     let intake = sources::open(&args.sources)?;
     if intake.epochs.is_empty() {
-        print_message("error", "found no recording that can be read; `hindsight inspect` says why");
+        let logs = "found only server logs, which have no tables; `hindsight analyze` reads them";
+        let nothing = "found no recording that can be read; `hindsight inspect` says why";
+        print_message("error", if intake.has_logs() { logs } else { nothing });
         return Ok(ExitCode::from(3));
     }
     args.selection.restrict(args.at.as_ref(), &intake, &mut options)?;

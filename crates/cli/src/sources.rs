@@ -5,6 +5,7 @@ use std::io::{self, IsTerminal as _};
 
 use clap::Args;
 use nats_hindsight_model::intake::{self, Intake, Source};
+use nats_hindsight_model::logs::LogZone;
 use nats_hindsight_snapshot::format::Limits;
 
 use crate::error::CliError;
@@ -19,11 +20,18 @@ pub(crate) struct SourceArgs {
     /// Change a limit of the reader. A message about a limit contains its name.
     #[arg(long, value_name = "NAME=NUMBER")]
     limit: Vec<String>,
+    /// The time zone of server logs, such as `Europe/Berlin` or `+05:30`, for all or for one server or file.
+    #[arg(long, value_name = "[SERVER=]ZONE", allow_hyphen_values = true)]
+    log_zone: Vec<LogZone>,
 }
 
 impl SourceArgs {
     pub(crate) fn paths(&self) -> &[OsString] {
         &self.paths
+    }
+
+    pub(crate) fn log_zones(&self) -> &[LogZone] {
+        &self.log_zone
     }
 }
 
@@ -45,7 +53,9 @@ pub(crate) fn limits(args: &SourceArgs) -> Result<Limits, CliError> {
 
 /// Opens all paths. `-` is standard input.
 pub(crate) fn open(args: &SourceArgs) -> Result<Intake, CliError> {
-    open_within(&args.paths, &limits(args)?)
+    let mut intake = open_within(&args.paths, &limits(args)?)?;
+    intake.set_log_zones(&args.log_zone);
+    Ok(intake)
 }
 
 /// Opens paths with the usual limits.
@@ -83,7 +93,7 @@ pub(crate) fn open_sources(sources: &[Source], limits: &Limits) -> Result<Intake
 pub(crate) fn no_epoch(found: usize) -> &'static str {
     if found == 0 {
         "found no recording; give snapshots (*.ndjson.zst), archives of `nats audit gather`, saved \
-         replies, output of the `nats` tool, or a folder that contains them"
+         replies, output of the `nats` tool, server logs, or a folder that contains them"
     } else {
         "no epoch could be read; standard output lists the problems"
     }

@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use clap::Args;
 use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_analyzer::registry::Rules;
-use nats_hindsight_analyzer::words::count;
+use nats_hindsight_analyzer::words::{count, first_of};
 use nats_hindsight_changes::timeline::{Happened, Kind, timeline};
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::json;
@@ -56,7 +56,7 @@ fn duration(text: &str) -> Result<SignedDuration, String> {
 pub(crate) fn run(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, CliError> {
     let options = loader.options(args.config.as_deref(), &[])?;
     let intake = sources::open(&args.sources)?;
-    if intake.epochs.is_empty() {
+    if intake.epochs.is_empty() && !intake.has_logs() {
         print_message("error", sources::no_epoch(intake.inputs.len() + intake.problems.len()));
         return Ok(ExitCode::from(3));
     }
@@ -84,7 +84,7 @@ pub(crate) fn run(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, C
         format => all.iter().map(|one| line(one, format)).collect(),
     };
     print_plain(&text)?;
-    say_what_was_read(&intake, all.len());
+    say_what_was_read(&intake, &all);
     Ok(ExitCode::SUCCESS)
 }
 
@@ -111,16 +111,32 @@ fn without_repetitions(all: &mut Vec<Happened>) {
 }
 
 /// An empty timeline of one epoch, or of a damaged recording, is no good news.
-fn say_what_was_read(intake: &Intake, happened: usize) {
+fn say_what_was_read(intake: &Intake, all: &[Happened]) {
     let problems = intake.problems.len()
         + intake.epochs.iter().map(|epoch| epoch.problems.len()).sum::<usize>();
     let damage = match problems {
         0 => String::new(),
         count => format!("; {count} parts could not be read: see `hindsight inspect`"),
     };
-    let entries = count(happened, "entry", "entries");
+    let entries = count(all.len(), "entry", "entries");
     let epochs = count(intake.epochs.len(), "epoch", "epochs");
-    print_message("read", &format!("{entries} from {epochs}{damage}"));
+    let read = match (intake.has_logs(), intake.epochs.is_empty()) {
+        (true, true) => "server logs".to_owned(),
+        (true, false) => format!("{epochs} and server logs"),
+        _ => epochs,
+    };
+    let clocks = all.iter().filter_map(|one| {
+        if let Kind::Logged { clock, .. } = &one.what { clock.clone() } else { None }
+    });
+    let clocks: Vec<String> = clocks.collect::<BTreeSet<_>>().into_iter().collect();
+    let zone = match clocks.as_slice() {
+        [] => String::new(),
+        some => format!(
+            "; times from logs are by the clock of {} and may not be UTC: see --log-zone",
+            first_of(some, 3)
+        ),
+    };
+    print_message("read", &format!("{entries} from {read}{damage}{zone}"));
 }
 
 /// For each selected finding, its system and the time from shortly before it opened until it closed.
@@ -160,6 +176,7 @@ fn line(one: &Happened, format: Format) -> String {
         Kind::Opened { severity, finding, .. } => (*severity, finding.as_str()),
         Kind::Closed { finding, .. } => ("over", finding.as_str()),
         Kind::Change(_) => ("change", ""),
+        Kind::Logged { .. } => ("log", ""),
         Kind::Pause => ("pause", ""),
     };
     let says = format.prose(&one.says);

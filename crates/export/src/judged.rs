@@ -17,7 +17,7 @@ pub(crate) enum Judged {
 
 const SYSTEM: (&str, Kind, &str) = ("system", Kind::Text, "Label of the system.");
 
-const FINDINGS: [(&str, Kind, &str); 24] = [
+const FINDINGS: [(&str, Kind, &str); 26] = [
     SYSTEM,
     ("id", Kind::Text, "Id of the finding."),
     ("code", Kind::Text, "Code of the check."),
@@ -46,6 +46,8 @@ const FINDINGS: [(&str, Kind, &str); 24] = [
     ("details", Kind::Json, "Fields of the check; its page describes them."),
     ("evidence", Kind::Json, "The recorded values that it rests on."),
     ("fingerprint", Kind::Text, "Digest of check and subject, the same in every recording."),
+    ("opened_at", Kind::Time, "When it began exactly, if a server log shows that."),
+    ("closed_at", Kind::Time, "When it ended exactly, if a server log shows that."),
 ];
 
 const UNKNOWNS: [(&str, Kind, &str); 7] = [
@@ -68,7 +70,7 @@ const CHECKS: [(&str, Kind, &str); 7] = [
     ("not_applicable", Kind::Unsigned, "Subjects to which the check does not apply."),
 ];
 
-const EPOCHS: [(&str, Kind, &str); 8] = [
+const EPOCHS: [(&str, Kind, &str); 9] = [
     SYSTEM,
     ("epoch", Kind::Text, "UUID of the epoch."),
     ("time", Kind::Time, "Its start."),
@@ -81,6 +83,7 @@ const EPOCHS: [(&str, Kind, &str); 8] = [
         Kind::Flag,
         "Whether the input has no time. All times then count from 1970-01-01.",
     ),
+    ("of_logs", Kind::Flag, "Whether it is only a slice of the time that server logs cover."),
 ];
 
 const PROBLEMS: [(&str, Kind, &str); 5] = [
@@ -141,6 +144,7 @@ impl Judged {
                         Value::Flag(epoch.complete),
                         Value::text(&epoch.digest),
                         Value::Flag(epoch.time_unknown),
+                        Value::Flag(epoch.from.is_some()),
                     ]
                 };
                 system.epochs.iter().map(row).collect()
@@ -184,6 +188,8 @@ fn finding(system: Value, finding: &Finding) -> Row {
         Value::json(&finding.details),
         Value::json(&json!(finding.evidence)),
         Value::text(&finding.fingerprint),
+        finding.opened.moment.at.as_deref().map_or(Value::Null, Value::time),
+        closed.and_then(|closed| closed.moment.at.as_deref()).map_or(Value::Null, Value::time),
     ]
 }
 

@@ -11,10 +11,12 @@
 //! | [`list`] | all tables |
 //! | `recorded` | rows of replies, and how each request went |
 //! | `judged` | rows of the report |
+//! | `logged` | rows of server logs |
 //! | [`output`] | files, in each format |
 
 mod judged;
 pub mod list;
+mod logged;
 pub mod output;
 mod recorded;
 mod repeated;

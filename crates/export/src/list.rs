@@ -3,6 +3,7 @@
 use nats_hindsight_model::rows::TableKind;
 
 use crate::judged::Judged;
+use crate::logged::Logged;
 use crate::recorded::{self, Recorded};
 use crate::table::{Column, Row, Table, pick};
 
@@ -13,6 +14,8 @@ pub(crate) enum Origin {
     Recorded(Recorded),
     /// The report.
     Judged(Judged),
+    /// Server logs.
+    Logged(Logged),
 }
 
 /// A table that can be exported.
@@ -52,13 +55,18 @@ impl Exported {
     }
 }
 
-/// All tables: those of the report, then those of requests and services, then those of replies.
+/// All tables: those of the report, then those of requests and services, then those of replies and of logs.
 pub fn all() -> Vec<Exported> {
     let judged = Judged::ALL.into_iter().map(|judged| (judged.table(), Origin::Judged(judged)));
     let replies = TableKind::ALL.into_iter().map(Recorded::Rows);
     let recorded = [Recorded::Answers, Recorded::Services].into_iter().chain(replies);
     let recorded = recorded.map(|recorded| (recorded::table(recorded), Origin::Recorded(recorded)));
-    judged.chain(recorded).map(|(table, origin)| Exported::new(table, origin)).collect()
+    let logged = Logged::ALL.into_iter().map(|logged| (logged.table(), Origin::Logged(logged)));
+    judged
+        .chain(recorded)
+        .chain(logged)
+        .map(|(table, origin)| Exported::new(table, origin))
+        .collect()
 }
 
 /// The table of this name.

@@ -10,6 +10,7 @@ use nats_hindsight_analyzer::report::{Problem, SystemReport};
 use nats_hindsight_model::JoinCache;
 use nats_hindsight_model::decode::{DecodeCache, load};
 use nats_hindsight_model::intake::{EpochIndex, Intake};
+use nats_hindsight_model::logs::SystemLogs;
 use nats_hindsight_model::rows::{Layout, TableKind};
 use nats_hindsight_model::systems::System;
 use nats_hindsight_snapshot::Endpoint;
@@ -134,10 +135,16 @@ pub fn export(
             epochs.filter(|epoch| run.wants(epoch)).map(|epoch| day(epoch.start())).collect();
         days.iter().try_for_each(|day| files.claim(&system.label, day))?;
     }
+    run.logs.iter().try_for_each(|logs| files.claim(&run.name_of(&logs.label), &last_day(logs)))?;
     let summary =
         run.read(&mut |part| files.add(part.table, (part.system, part.day), part.rows))?;
     files.finish()?;
     Ok(summary)
+}
+
+/// The day under which the rows of logs are filed.
+fn last_day(logs: &SystemLogs) -> String {
+    engine::slice_times(logs).last().copied().map(day).unwrap_or_default()
 }
 
 /// Reads the rows of tables. `each` gets them in an order that is always the same.
@@ -162,6 +169,9 @@ struct Run<'a> {
     progress: &'a Progress<'a>,
     pool: ThreadPool,
     systems: Vec<System>,
+    logs: Vec<SystemLogs>,
+    /// The logs of systems without epochs, by their places among these.
+    alone: Vec<usize>,
 }
 
 impl<'a> Run<'a> {
@@ -172,23 +182,56 @@ impl<'a> Run<'a> {
         progress: &'a Progress<'a>,
     ) -> Result<Self, EngineError> {
         let (pool, mut systems) = engine::systems(intake, options.judging.threads)?;
-        let count = systems.len();
+        let logs = engine::logs(intake, options.judging.threads)?;
+        let alone = (0..logs.len())
+            .filter(|at| systems.iter().all(|system| system.label != logs[*at].label));
+        let alone: Vec<usize> = alone.collect();
+        let count = systems.len() + alone.len();
         for system in &mut systems {
             system.label = options.name_of(&system.label, count);
         }
-        Ok(Self { intake, tables, options, progress, pool, systems })
+        Ok(Self { intake, tables, options, progress, pool, systems, logs, alone })
+    }
+
+    fn name_of(&self, label: &str) -> String {
+        self.options.name_of(label, self.systems.len() + self.alone.len())
+    }
+
+    /// The tables of logs. Returns how many slices stand for epochs.
+    fn read_logs(&self, each: &mut dyn FnMut(Part<'_>) -> io::Result<()>) -> io::Result<usize> {
+        let range = (self.options.judging.from, self.options.judging.to);
+        for (logs, (table, exported)) in self
+            .logs
+            .iter()
+            .flat_map(|logs| self.tables.iter().enumerate().map(move |it| (logs, it)))
+        {
+            let Origin::Logged(logged) = exported.origin else { continue };
+            let system = self.name_of(&logs.label);
+            let rows =
+                logged.rows((&system, logs), range).into_iter().map(|row| exported.pick(row));
+            each(Part {
+                table,
+                system: &system,
+                day: &last_day(logs),
+                epoch: None,
+                rows: rows.collect(),
+            })?;
+        }
+        Ok(self.alone.iter().map(|at| engine::slice_times(&self.logs[*at]).len()).sum())
     }
 
     fn read(
         &self,
         each: &mut dyn FnMut(Part<'_>) -> io::Result<()>,
     ) -> Result<Summary, ExportError> {
-        let mut summary = Summary { systems: self.systems.len(), ..Summary::default() };
+        let mut summary =
+            Summary { systems: self.systems.len() + self.alone.len(), ..Summary::default() };
         let mut counted = |part: Part<'_>| {
             summary.rows += part.rows.len();
             each(part)
         };
         let (epochs, incomplete) = self.read_epochs(&mut counted)?;
+        let epochs = epochs + self.read_logs(&mut counted)?;
         self.read_reports(&mut counted)?;
         Ok(Summary { epochs, incomplete, ..summary })
     }
@@ -260,14 +303,14 @@ impl<'a> Run<'a> {
     ) -> Result<(), ExportError> {
         let judged = self.tables.iter().enumerate().filter_map(|(at, table)| match table.origin {
             Origin::Judged(judged) => Some((at, table, judged)),
-            Origin::Recorded(_) => None,
+            Origin::Recorded(_) | Origin::Logged(_) => None,
         });
         let judged: Vec<(usize, &Exported, Judged)> = judged.collect();
         if judged.is_empty() {
             return Ok(());
         }
         let options = self.options;
-        let name_of = |label: &str| options.name_of(label, self.systems.len());
+        let name_of = |label: &str| self.name_of(label);
         let (mut problems, mut last, mut written) = (Vec::new(), String::new(), Ok(()));
         let of_system = &mut |mut system: SystemReport, of_system: Vec<Problem>| {
             system.system = name_of(&system.system);
@@ -318,7 +361,7 @@ impl<'a> Source<'a> {
     fn new(tables: &'a [Exported]) -> Self {
         let tables = tables.iter().enumerate().filter_map(|(at, table)| match table.origin {
             Origin::Recorded(recorded) => Some((at, table, recorded)),
-            Origin::Judged(_) => None,
+            Origin::Judged(_) | Origin::Logged(_) => None,
         });
         let tables: Vec<_> = tables.collect();
         let columns = tables.iter().flat_map(|(_, table, recorded)| recorded.read(&table.picked));

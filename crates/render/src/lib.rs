@@ -7,6 +7,7 @@ pub mod html;
 pub mod json;
 pub mod jsonl;
 pub mod junit;
+mod logs;
 pub mod markdown;
 pub mod not_seen;
 mod overview;

@@ -110,7 +110,11 @@ fn findings(text: &mut String, system: &SystemReport) {
     if system.events.is_empty() {
         return;
     }
-    text.push_str("#### Findings\n\n| Severity | Finding | When (UTC) | Check | ID |\n|---|---|---|---|---|\n");
+    let zone = if system.clock.is_some() { "zone not known" } else { "UTC" };
+    let _ = write!(
+        text,
+        "#### Findings\n\n| Severity | Finding | When ({zone}) | Check | ID |\n|---|---|---|---|---|\n"
+    );
     let rows = || system.events.iter().flat_map(Event::each_row);
     for row in rows().take(ROWS) {
         let line = row.line;

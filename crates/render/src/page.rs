@@ -8,6 +8,7 @@ use nats_hindsight_analyzer::aliases;
 use nats_hindsight_analyzer::check::{Check, Scan};
 use nats_hindsight_analyzer::settings::Setting;
 use nats_hindsight_analyzer::words::capital;
+use nats_hindsight_model::logs::CATALOGUE;
 
 /// The page of one check.
 pub fn check(check: &Check) -> String {
@@ -44,6 +45,7 @@ pub fn index(checks: &[&Check]) -> String {
 
 fn facts(check: &Check) -> Vec<(&'static str, String)> {
     let scan = match check.scan {
+        _ if check.reads_only_logs() => "the lines of server logs",
         Scan::Epoch(_) => "each epoch by itself",
         Scan::Follow(_) => "the sequence of epochs; a single epoch shows only part of it",
     };
@@ -55,6 +57,14 @@ fn facts(check: &Check) -> Vec<(&'static str, String)> {
         ("Requires", required(check)),
         ("Also uses", names(check.enriching, ", ")),
     ];
+    facts.retain(|(label, _)| {
+        !check.reads_only_logs() || !["Requires", "Also uses"].contains(label)
+    });
+    let kinds = CATALOGUE.iter().filter(|entry| entry.feeds.contains(&check.code));
+    let kinds: Vec<String> = kinds.map(|entry| entry.name.to_owned()).collect();
+    if check.log_rule().is_some() {
+        facts.push(("In logs", kinds.join(", ")));
+    }
     let aliases = aliases::of(check.code);
     if !aliases.is_empty() {
         facts.push(("Alias", aliases.join(", ")));

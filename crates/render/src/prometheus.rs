@@ -22,10 +22,10 @@ const FINDINGS: [Metric; 5] = [
         seconds(row.good_until()?)
     }),
     ("finding_first_seen_seconds", "When the finding was first seen.", |row| {
-        seconds(&row.finding.opened.moment.time)
+        seconds(row.finding.opened.moment.when())
     }),
     ("finding_last_seen_seconds", "When the finding was last seen.", |row| {
-        seconds(&row.finding.last_seen.time)
+        seconds(row.finding.last_seen.when())
     }),
     ("finding_ended_seconds", "When the finding was over.", |row| seconds(row.ended()?)),
 ];

@@ -57,17 +57,20 @@ pub(super) fn rows_of(system: &SystemReport) -> impl Iterator<Item = Row<'_>> {
 }
 
 /// When findings began and ended, in words that are the same in every format.
-fn times(good: Option<&str>, first: &str, (state, time): (&str, &str)) -> String {
+fn times(good: Option<&str>, began: &Moment, (state, time): (&str, &str)) -> String {
+    let first = began.when();
     match good {
         _ if is_unknown(first) => format!("{state} an unknown time"),
+        _ if began.at.is_some() => format!("began at {first}, {state} {time}"),
         Some(good) => format!("began between {good} and {first}, {state} {time}"),
         None => format!("began at or before {first}, {state} {time}"),
     }
 }
 
 /// When an event happened. It is neither open nor over.
-fn happened(good: Option<&str>, last: &str) -> String {
+fn happened(good: Option<&str>, began: &Moment, last: &str) -> String {
     match good {
+        _ if let Some(at) = began.at.as_deref().and_then(known) => format!("happened at {at}"),
         _ if is_unknown(last) => "happened at an unknown time".to_owned(),
         Some(good) => format!("happened between {good} and {last}"),
         None => format!("happened at or before {last}"),
@@ -109,9 +112,9 @@ pub(super) fn entries(system: &SystemReport) -> impl Iterator<Item = Entry<'_>> 
         let first = subjects.first().map_or_else(String::new, |first| subject::name(first));
         let more = subjects.len().saturating_sub(1);
         let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-        let time = |moment: &Option<Moment>| moment.as_ref().map(|moment| moment.time.clone());
+        let time = |moment: &Option<Moment>| moment.as_ref().map(|moment| moment.when().to_owned());
         let (good, until) = (time(&line.last_good), time(&line.until));
-        let seen = line.last_seen.as_ref().map_or(end, |seen| &seen.time);
+        let seen = line.last_seen.as_ref().map_or(end, Moment::when);
         Entry {
             system: &system.system,
             line,
@@ -119,10 +122,10 @@ pub(super) fn entries(system: &SystemReport) -> impl Iterator<Item = Entry<'_>> 
             count: ids.len(),
             subjects: plain::shown(&(first + &more)),
             times: if line.momentary {
-                happened(good.as_deref(), latest.unwrap_or(&line.since.time))
+                happened(good.as_deref(), &line.since, latest.unwrap_or(&line.since.time))
             } else {
                 let end = ending(until.as_deref(), line.is_current(), seen);
-                times(good.as_deref(), &line.since.time, end)
+                times(good.as_deref(), &line.since, end)
             },
         }
     })
@@ -146,30 +149,34 @@ impl Row<'_> {
 
     /// When it was first seen, if the input has a time.
     pub(super) fn first_seen(&self) -> Option<&str> {
-        known(&self.finding.opened.moment.time)
+        known(self.finding.opened.moment.when())
     }
 
     /// When it was last seen, if the input has a time.
     pub(super) fn last_seen(&self) -> Option<&str> {
-        known(&self.finding.last_seen.time)
+        known(self.finding.last_seen.when())
     }
 
     /// When it was over.
     pub(super) fn ended(&self) -> Option<&str> {
-        self.finding.closed.as_ref().and_then(|closed| known(&closed.moment.time))
+        self.finding.closed.as_ref().and_then(|closed| known(closed.moment.when()))
     }
 
     /// When it began and ended.
     pub(super) fn times(&self) -> String {
         if self.finding.momentary {
-            return happened(self.good_until(), &self.finding.last_seen.time);
+            return happened(
+                self.good_until(),
+                &self.finding.opened.moment,
+                &self.finding.last_seen.time,
+            );
         }
-        let opened = &self.finding.opened.moment.time;
-        let ended = self.finding.closed.as_ref().map(|closed| closed.moment.time.as_str());
+        let opened = &self.finding.opened.moment;
+        let ended = self.finding.closed.as_ref().map(|closed| closed.moment.when());
         times(
             self.good_until(),
             opened,
-            ending(ended, self.finding.is_current(), &self.finding.last_seen.time),
+            ending(ended, self.finding.is_current(), self.finding.last_seen.when()),
         )
     }
 

@@ -5,11 +5,12 @@ use std::fmt;
 use std::panic::RefUnwindSafe;
 
 use nats_hindsight_model::View;
+use nats_hindsight_model::logs::Scene;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
 
 use crate::report::Severity;
-use crate::verdict::Judging;
+use crate::verdict::{Hearing, Judging};
 
 // Public under this path before 0.1.0.
 #[doc(hidden)]
@@ -102,6 +103,20 @@ impl Check {
         }
     }
 
+    /// How it judges server logs, if it does.
+    #[doc(hidden)]
+    pub fn log_rule(&self) -> Option<LogRule> {
+        match &self.scan {
+            Scan::Follow(follow) => follow.logs,
+            Scan::Epoch(_) => None,
+        }
+    }
+
+    /// Whether it has nothing to judge in an epoch.
+    pub fn reads_only_logs(&self) -> bool {
+        self.required.is_empty() && self.log_rule().is_some()
+    }
+
     /// The kinds of its subjects, each with the endpoints it requires.
     pub fn kinds(&self) -> Vec<Kind> {
         match &self.scan {
@@ -113,6 +128,10 @@ impl Check {
         }
     }
 }
+
+/// Judges the logs that share a clock. It is a pure function, like the rest of a check.
+#[doc(hidden)]
+pub type LogRule = fn(&Scene, &mut Hearing<'_>);
 
 /// How a check reads a recording.
 #[derive(Clone, Copy)]
@@ -136,8 +155,34 @@ impl Scan {
             told_by: T::TOLD_BY,
             columns: T::COLUMNS,
             definition: None,
+            logs: None,
         })
     }
+
+    /// The same for a [`Follow`] check that also judges server logs.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn and_logs(self, rule: LogRule) -> Self {
+        let Self::Follow(follow) = self else { panic!("only a `Follow` check can judge logs") };
+        Self::Follow(SequenceCheck { logs: Some(rule), ..follow })
+    }
+
+    /// For a check that judges nothing but server logs.
+    #[doc(hidden)]
+    pub const fn only_logs(rule: LogRule) -> Self {
+        Self::follow::<NoEpochs>().and_logs(rule)
+    }
+}
+
+struct NoEpochs;
+
+impl Follow for NoEpochs {
+    type Facts = ();
+    type State = ();
+
+    fn observe(_: &View<'_>) {}
+
+    fn judge((): &mut (), (): &(), _: &mut Judging<'_>) {}
 }
 
 /// One kind of subject of a check.
@@ -200,6 +245,8 @@ pub struct SequenceCheck {
     /// The conditions of a declared check. All declared checks on one table share their functions.
     #[doc(hidden)]
     pub definition: Option<&'static (dyn Any + Sync + Send + RefUnwindSafe)>,
+    #[doc(hidden)]
+    pub logs: Option<LogRule>,
 }
 
 fn judge<T: Follow>(state: &mut dyn Any, facts: &dyn Any, out: &mut Judging<'_>) {

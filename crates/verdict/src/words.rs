@@ -3,6 +3,7 @@
 mod units;
 
 use jiff::Timestamp;
+use nats_hindsight_model::logs::NO_YEAR;
 
 use crate::report::{Closed, Moment, Opened, Severity};
 #[doc(hidden)]
@@ -119,9 +120,18 @@ pub fn clock(time: &str) -> String {
         return AT_UNKNOWN.to_owned();
     }
     match time.split_once('T') {
-        Some((date, rest)) => format!("{date} {}", seconds(rest)),
+        Some((date, rest)) => {
+            format!("{} {}", &date[if lacks_year(date) { 5 } else { 0 }..], seconds(rest))
+        }
         None => time.to_owned(),
     }
+}
+
+/// Whether a time is from a log that has no year, and holds the placeholder for one.
+fn lacks_year(time: &str) -> bool {
+    time.split_once('-')
+        .and_then(|(year, _)| year.parse().ok())
+        .is_some_and(|year: i16| (NO_YEAR..=NO_YEAR + 1).contains(&year))
 }
 
 fn seconds(rest: &str) -> &str {
@@ -148,14 +158,19 @@ pub fn minute_beside(time: &str, beside: &str) -> String {
 
 /// From when to when: `21 Nov 2026, 12:20:55 to 12:22:31 UTC`.
 pub fn time_range(from: &str, to: &str) -> String {
+    time_range_in(from, to, "UTC")
+}
+
+/// The same on another clock: `zone` stands in place of `UTC`.
+pub fn time_range_in(from: &str, to: &str, zone: &str) -> String {
     if is_unknown(from) {
         return "time unknown".to_owned();
     }
     let start = spoken(from, "", "%H:%M:%S");
     if from == to {
-        return format!("{start} UTC");
+        return format!("{start} {zone}");
     }
-    format!("{start} to {} UTC", second_beside(to, from))
+    format!("{start} to {} {zone}", second_beside(to, from))
 }
 
 fn day(time: &str) -> &str {
@@ -170,6 +185,7 @@ fn spoken(time: &str, beside: &str, clock: &str) -> String {
     let date = match (day(time) == day(beside), time.get(..5) == beside.get(..5)) {
         (true, _) => "",
         (_, true) => "%-d %b ",
+        _ if lacks_year(time) => "%-d %b, ",
         _ => "%-d %b %Y, ",
     };
     moment.strftime(&format!("{date}{clock}")).to_string()
@@ -188,6 +204,9 @@ pub fn clock_beside(time: &str, beside: &str) -> String {
 /// When a finding began.
 pub fn began(opened: &Opened) -> String {
     let first = &opened.moment;
+    if let Some(at) = &first.at {
+        return format!("at {}", clock(at));
+    }
     if is_unknown(&first.time) {
         return format!("at an unknown time, first seen in epoch {}", first.epoch);
     }
@@ -205,6 +224,7 @@ pub fn began(opened: &Opened) -> String {
 pub fn ended(closed: &Closed, last_seen: &Moment) -> String {
     let how = if closed.how == "ended" { String::new() } else { format!("{} ", closed.how) };
     let mut text = match &closed.last_bad {
+        _ if let Some(at) = &closed.moment.at => format!("{how}at {}", clock(at)),
         _ if is_unknown(&closed.moment.time) => {
             format!("{how}at an unknown time, before epoch {}", closed.moment.epoch)
         }
@@ -219,7 +239,7 @@ pub fn ended(closed: &Closed, last_seen: &Moment) -> String {
             "{how}at or before {} (epoch {}), last seen {} (epoch {})",
             clock(&closed.moment.time),
             closed.moment.epoch,
-            clock(&last_seen.time),
+            clock(last_seen.when()),
             last_seen.epoch
         ),
     };
@@ -342,7 +362,7 @@ mod tests {
 
     #[test]
     fn brackets_name_the_day_once() {
-        let at = |epoch, time: &str| Moment { epoch, time: time.to_owned() };
+        let at = |epoch, time: &str| Moment { epoch, time: time.to_owned(), at: None };
         let mut opened = Opened {
             moment: at(2, "2026-11-21T02:21:07.000Z"),
             last_ok: Some(at(1, "2026-11-21T02:13:04.250Z")),

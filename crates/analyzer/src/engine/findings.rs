@@ -7,7 +7,7 @@ use crate::report::{Evidence, Finding, Sentence, Subject, VerdictRun, digest, fi
 use crate::verdict::Fact;
 
 /// Most facts in one finding.
-const MAX_EVIDENCE: usize = 50;
+pub(super) const MAX_EVIDENCE: usize = 50;
 
 /// Most runs of verdicts in one finding. A subject that flaps has many findings, and each lists the
 /// verdicts of all epochs.
@@ -57,6 +57,7 @@ pub(super) fn findings(
             also_explained_by: Vec::new(),
             told_by: None,
             claim: open.draft.claim,
+            clock: None,
             opened: open.opened,
             last_seen: open.last_seen,
             closed,
@@ -114,7 +115,7 @@ fn over_all_epochs(mut runs: Vec<VerdictRun>, epochs: usize) -> Vec<VerdictRun> 
 }
 
 /// The runs nearest to an epoch. If there are too many, one run on each side stands for the others.
-fn around(runs: &[VerdictRun], epoch: usize) -> Vec<VerdictRun> {
+pub(super) fn around(runs: &[VerdictRun], epoch: usize) -> Vec<VerdictRun> {
     let at = runs.partition_point(|run| run.1 < epoch);
     let from = at.saturating_sub(MAX_RUNS / 2);
     let to = runs.len().min(from + MAX_RUNS);

@@ -150,6 +150,9 @@ impl<'a> Follower<'a> {
     /// The findings that last as a report, for outputs that show the present.
     pub fn report(&self, last: &EpochRow) -> Report {
         let mut system = SystemReport {
+            logs: Vec::new(),
+            unknown_lines: Vec::new(),
+            clock: None,
             range: None,
             system: self.timeline.label.clone(),
             headline: Headline::default(),

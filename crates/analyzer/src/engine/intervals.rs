@@ -54,7 +54,7 @@ pub(super) struct Intervals {
 type EpochTime = (usize, Timestamp);
 
 fn moment((epoch, time): EpochTime) -> Moment {
-    Moment { epoch, time: rfc3339(time) }
+    Moment { epoch, time: rfc3339(time), at: None }
 }
 
 /// The previous verdict.
@@ -115,6 +115,11 @@ impl Intervals {
     /// The verdict in this epoch, if it is the last one.
     pub(super) fn verdict_in(&self, epoch: usize) -> Option<&'static str> {
         self.verdicts.last().filter(|run| run.1 == epoch).map(|run| run.2)
+    }
+
+    /// All verdicts so far.
+    pub(super) fn verdicts(&self) -> &[VerdictRun] {
+        &self.verdicts
     }
 
     /// Adds the next verdict.

@@ -7,11 +7,13 @@ use std::sync::OnceLock;
 use jiff::Timestamp;
 use nats_hindsight_model::decode::DecodeCache;
 use nats_hindsight_model::intake::Intake;
+use nats_hindsight_model::logs::SystemLogs;
 use nats_hindsight_model::rows::Layout;
 use nats_hindsight_model::systems::System;
 use rayon::ThreadPool;
 
 use super::figures::{Sampler, shared_columns};
+use super::logs::slices;
 use super::observe::observe;
 use super::options::{Checks, Extent, Options};
 use super::overview::Unread;
@@ -39,6 +41,8 @@ pub(super) struct Job<'a> {
     pub(super) progress: &'a Progress<'a>,
     /// Made once the first system is judged: the list of inputs waits for their digests.
     pub(super) unread: &'a OnceLock<Unread>,
+    /// The logs of all systems. They travel with the inputs, so they wait too.
+    pub(super) logs: &'a (dyn Fn() -> &'a [SystemLogs] + Sync),
 }
 
 impl Job<'_> {
@@ -96,11 +100,20 @@ impl Job<'_> {
         self.pool.spawn(move || drop((cache, states)));
         judged?;
         let unread = self.unread.get_or_init(|| Unread::of(self.intake));
-        let mut judged = timeline.finish(epochs, unread, self.pool);
+        let logs = (self.logs)().iter().find(|logs| logs.label == system.label);
+        let mut judged = timeline.finish(epochs, (unread, logs), self.pool);
         let indexes: Vec<_> =
             system.epochs.iter().map(|(at, _)| &self.intake.epochs[*at]).collect();
         places::complete(&mut judged.report, &indexes);
         Ok(judged)
+    }
+
+    /// Judges a system of which there are only logs.
+    pub(super) fn judge_logs(&self, logs: &SystemLogs) -> Judged {
+        let timeline =
+            Timeline::new(logs.label.clone(), self.checks, self.options, self.extent, Vec::new());
+        let unread = self.unread.get_or_init(|| Unread::of(self.intake));
+        timeline.finish(slices(logs), (unread, Some(logs)), self.pool)
     }
 
     /// How many epochs are observed ahead: for each thread one in the making and one that waits. More

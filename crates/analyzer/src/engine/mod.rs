@@ -14,6 +14,7 @@
 //! | `fold` | turns verdicts into intervals, by the `numbers` of their subjects |
 //! | `measures`, `thinned` | keep the numbers that checks measure, for curves |
 //! | `figures` | keeps what the overview, the topology and the tables show of the system |
+//! | `logs` | adds what server logs show, after the last epoch |
 //! | `report` | makes the report of a system from its intervals and gaps |
 //!
 //! While an epoch is judged, the next few are observed in parallel, so memory does not grow with the
@@ -30,6 +31,7 @@ mod follow;
 mod identify;
 mod intervals;
 mod judge;
+mod logs;
 mod measures;
 mod numbers;
 mod observe;
@@ -52,7 +54,9 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::OnceLock;
 
+use jiff::Timestamp;
 use nats_hindsight_model::intake::Intake;
+use nats_hindsight_model::logs::{SystemLogs, of_systems};
 use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::systems::{self, System};
 use rayon::ThreadPool;
@@ -169,6 +173,25 @@ pub fn systems(
     Ok((pool, systems))
 }
 
+/// The server logs in a recording, by system.
+///
+/// # Errors
+/// If the threads cannot be started.
+#[doc(hidden)]
+pub fn logs(intake: &Intake, threads: Option<usize>) -> Result<Vec<SystemLogs>, EngineError> {
+    if !intake.has_logs() {
+        return Ok(Vec::new());
+    }
+    let identities = identify::epochs(intake, &pool(threads)?);
+    Ok(of_systems(intake, &identities, &systems::group(&identities).0).0)
+}
+
+/// The times of the slices that stand for the epochs of a system with only these logs.
+#[doc(hidden)]
+pub fn slice_times(logs: &SystemLogs) -> Vec<Timestamp> {
+    logs::slices(logs).iter().filter_map(|slice| slice.time.parse().ok()).collect()
+}
+
 /// Threads to read and judge with.
 pub(crate) fn pool(threads: Option<usize>) -> Result<ThreadPool, EngineError> {
     let threads = threads.unwrap_or(0);
@@ -187,8 +210,10 @@ fn each_judged(
 ) -> Result<Vec<Problem>, EngineError> {
     let pool = pool(options.threads)?;
     let checks = options.selected();
-    let (systems, grouping) = systems::group(&identify::epochs(intake, &pool));
-    let unread = OnceLock::new();
+    let identities = identify::epochs(intake, &pool);
+    let (systems, grouping) = systems::group(&identities);
+    let (unread, joined) = (OnceLock::new(), OnceLock::new());
+    let joined = || joined.get_or_init(|| of_systems(intake, &identities, &systems));
     let job = judge::Job {
         intake,
         options,
@@ -197,6 +222,7 @@ fn each_judged(
         pool: &pool,
         progress,
         unread: &unread,
+        logs: &|| &joined().0,
     };
     let mut done = 0;
     for system in &systems {
@@ -204,7 +230,14 @@ fn each_judged(
             return Err(EngineError::Stopped);
         }
     }
-    let of_inputs = intake.problems.iter().map(|problem| Problem::of_input(problem, None));
+    let (logs, of_zones) = joined();
+    for logs in logs.iter().filter(|logs| systems.iter().all(|system| system.label != logs.label)) {
+        if each(job.judge_logs(logs)).is_break() {
+            return Err(EngineError::Stopped);
+        }
+    }
+    let of_inputs =
+        intake.problems.iter().chain(of_zones).map(|problem| Problem::of_input(problem, None));
     let of_groups = grouping.into_iter().map(|(kind, text)| Problem::new(kind, text, None));
     Ok(of_inputs.chain(of_groups).collect())
 }
@@ -222,6 +255,10 @@ fn report(
         verdicts.extend(judged.verdicts);
         ControlFlow::Continue(())
     })?;
+    // Systems with only logs come after the others.
+    if reports.last().is_some_and(SystemReport::has_only_logs) {
+        reports.order_by(|a, b| a.system.cmp(&b.system));
+    }
     problems.append(&mut of_systems);
     problems.extend(stale::problems(options, &reports));
     problems.order();
@@ -236,6 +273,10 @@ fn report_of(
     problems: Vec<Problem>,
     inputs: Vec<Input>,
 ) -> Report {
+    let mut checks = options.selected().to_vec();
+    if systems.iter().any(|system| !system.logs.is_empty()) {
+        checks.extend(options.selected_for_logs());
+    }
     Report {
         report: "nats-hindsight",
         version: Report::VERSION,
@@ -245,7 +286,7 @@ fn report_of(
         worst_first: worst_first(&systems),
         systems,
         problems,
-        parameters: parameters(&options.selected(), &options.settings),
+        parameters: parameters(&checks, &options.settings),
         config: options.settings.config.clone(),
     }
 }

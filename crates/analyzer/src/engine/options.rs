@@ -55,14 +55,23 @@ impl Default for Options {
 }
 
 impl Options {
-    /// The checks that run, in the order of their codes.
+    /// The checks that judge epochs, in the order of their codes.
     pub(super) fn selected(&self) -> Checks {
+        self.enabled().into_iter().filter(|check| !check.reads_only_logs()).collect()
+    }
+
+    /// The checks that judge server logs, in the same order.
+    pub(super) fn selected_for_logs(&self) -> Vec<&'static Check> {
+        self.enabled().into_iter().filter(|check| check.log_rule().is_some()).collect()
+    }
+
+    fn enabled(&self) -> Vec<&'static Check> {
         let mut checks = self.checks.clone();
         checks.retain(|check| !self.settings.disabled.contains(check.code));
         if self.settings.inventory.is_empty() {
             checks.retain(|check| !inventory::is_compared_by(check.code));
         }
         checks.order_by_key(|check| check.code);
-        checks.into()
+        checks
     }
 }

@@ -6,6 +6,7 @@ use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_model::intake::{EpochIndex, UNKNOWN_TIME};
 use serde_json::Value;
 
+use super::logs::LOG;
 use crate::report::{Evidence, SystemReport};
 
 /// No age in a text is longer. Servers write the year 1 for "never", which stays.
@@ -25,6 +26,7 @@ pub(super) fn complete(report: &mut SystemReport, epochs: &[&EpochIndex]) {
         finding
             .evidence
             .iter_mut()
+            .filter(|fact| fact.endpoint != LOG)
             .for_each(|fact| by_epoch.entry(fact.epoch).or_default().push(fact));
     }
     for (epoch, facts) in by_epoch {

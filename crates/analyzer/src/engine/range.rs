@@ -55,10 +55,12 @@ impl Range {
 
     /// Whether a finding touches the range. One that began before `--from` and lasts is reported.
     pub(super) fn touches(&self, finding: &Finding) -> bool {
-        let begins = self.to.as_ref().is_none_or(|to| finding.opened.moment.time <= *to);
-        let end = finding.closed.as_ref().map(|closed| &closed.moment.time);
+        let begins = self.to.as_ref().is_none_or(|to| finding.opened.moment.when() <= to.as_str());
+        let end = finding.closed.as_ref().map(|closed| closed.moment.when());
+        // An event in a log is over with its last line, even if the log ends there.
+        let end = end.or(finding.last_seen.at.as_deref().filter(|_| finding.momentary));
         let lasts = match (&self.from, end) {
-            (Some(from), Some(end)) => end >= from,
+            (Some(from), Some(end)) => end >= from.as_str(),
             _ => true,
         };
         begins && lasts

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use nats_hindsight_model::logs::SystemLogs;
 use nats_hindsight_model::order::Order as _;
 use rayon::ThreadPool;
 
@@ -10,6 +11,7 @@ use super::display::{show_name, show_names};
 use super::findings::{Epochs, findings, why_it_matters};
 use super::fold::Fold;
 use super::intervals::Intervals;
+use super::logs::Witness;
 use super::options::Extent;
 use super::overview::{self, Caveat, Unread};
 use super::range::Range;
@@ -26,7 +28,7 @@ impl Fold<'_> {
         system: String,
         epochs: Vec<EpochRow>,
         coverage: Vec<CoverageRow>,
-        unread: &Unread,
+        (unread, logs): (&Unread, Option<&SystemLogs>),
         pool: &ThreadPool,
     ) -> SystemReport {
         for (totals, intervals) in self.totals.iter_mut().zip(&self.intervals) {
@@ -36,6 +38,7 @@ impl Fold<'_> {
         let covered = range.runs(&(0..epochs.len()).collect());
         let is_whole = covered == [[0, epochs.len().saturating_sub(1)]];
         let assets = self.judged_without_servers(epochs.len().saturating_sub(1));
+        let witness = logs.map(|logs| Witness::of(logs, &epochs, &self));
         let mut report = SystemReport {
             system,
             range: (!is_whole && !epochs.is_empty()).then(|| covered.clone()),
@@ -58,11 +61,17 @@ impl Fold<'_> {
             events: Vec::new(),
             coverage,
             epochs,
+            logs: Vec::new(),
+            unknown_lines: Vec::new(),
+            clock: None,
             overview: Overview::default(),
             topology: None,
             tables: None,
         };
         self.figures.complete(&mut report, (&self.presences, &self.names), self.extent);
+        if let Some(witness) = witness {
+            witness.add_to(&mut report, self.options, (&range, self.extent == Extent::Figures));
+        }
         // Freeing these takes a while.
         let rest = (self.numbers, self.intervals, self.unknowns, self.figures);
         pool.spawn(move || drop(rest));
@@ -143,7 +152,7 @@ pub(super) fn order(finding: &Finding) -> impl Ord + '_ {
     (
         Reverse(finding.worst_severity),
         finding.closed.is_some(),
-        Reverse(finding.opened.moment.epoch),
+        Reverse((finding.opened.moment.epoch, &finding.opened.moment.at)),
         finding.code,
         &finding.subject,
     )

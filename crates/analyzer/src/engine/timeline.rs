@@ -7,6 +7,7 @@ use std::sync::Arc;
 use nats_hindsight_model::clocks::Clocks;
 use nats_hindsight_model::clusters::ClusterTracker;
 use nats_hindsight_model::intake;
+use nats_hindsight_model::logs::SystemLogs;
 use rayon::ThreadPool;
 use rayon::prelude::*;
 
@@ -187,6 +188,7 @@ impl<'a> Timeline<'a> {
             uuid: epoch.uuid,
             time: rfc3339(epoch.time),
             time_unknown: epoch.time_unknown,
+            from: None,
             collector: epoch.collector,
             complete: epoch.complete,
             digest: epoch.digest,
@@ -247,14 +249,15 @@ impl<'a> Timeline<'a> {
     pub(super) fn finish(
         mut self,
         epochs: Vec<EpochRow>,
-        unread: &Unread,
+        (unread, logs): (&Unread, Option<&SystemLogs>),
         pool: &ThreadPool,
     ) -> Judged {
         let mut verdicts = self.fold.take_log();
         for row in &mut verdicts {
             row.system.clone_from(&self.label);
         }
-        let report = self.fold.into_report(self.label, epochs, self.coverage.rows(), unread, pool);
+        let report =
+            self.fold.into_report(self.label, epochs, self.coverage.rows(), (unread, logs), pool);
         Judged { report, problems: self.problems, verdicts }
     }
 }

@@ -22,7 +22,7 @@ pub use self::servers::{ClockSurvey, ServerSurvey};
 pub use self::streams::{ReplicaSurvey, SilentSurvey, StreamSurvey, StreamsSurvey};
 use crate::check::Check;
 use crate::engine::{EngineError, Options, Progress, analyze, pool};
-use crate::report::{BlindSpot, Unknown};
+use crate::report::{BlindSpot, LogRow, Unknown, UnknownLine};
 
 /// Everything `inspect` shows.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
@@ -35,6 +35,12 @@ pub struct Survey {
     pub blind: Vec<Blind>,
     /// Judgements that are missing, and what to do about it, by system.
     pub unknown: Vec<SystemUnknown>,
+    /// The server logs.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub logs: Vec<LogRow>,
+    /// The most frequent warnings and errors in these logs that are of no known kind.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unknown_lines: Vec<UnknownLine>,
     /// Everything that was wrong with the input.
     pub problems: Vec<Problem>,
 }
@@ -73,7 +79,12 @@ pub fn survey(
     problems.order();
     problems.dedup();
     let options = Options { checks: checks.to_vec(), ..Options::default() };
-    let report = analyze(intake, &options, progress)?;
+    let mut report = analyze(intake, &options, progress)?;
+    let (mut logs, mut unknown_lines) = (Vec::new(), Vec::new());
+    for system in &mut report.systems {
+        logs.append(&mut system.logs);
+        unknown_lines.append(&mut system.unknown_lines);
+    }
     let unknown = report
         .systems
         .into_iter()
@@ -85,7 +96,15 @@ pub fn survey(
         })
         .collect();
     let blind = blind::blind(&epochs, checks);
-    Ok(Survey { inputs: intake.inputs.clone(), epochs, blind, unknown, problems })
+    Ok(Survey {
+        inputs: intake.inputs.clone(),
+        epochs,
+        blind,
+        unknown,
+        logs,
+        unknown_lines,
+        problems,
+    })
 }
 
 /// Lists all streams of the last epoch of each system that has any. This epoch is read again, because

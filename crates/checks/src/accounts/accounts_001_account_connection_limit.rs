@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::{Column, Declared, Row};
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_ACCOUNTS, Open, Outcome, RowCheck, Seen, scan};
+use crate::logged;
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Fact, Judging, Phrase, Reading, Verb, millis_between};
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE, &RECENT],
-    scan: scan::<AccountConnectionLimit>(),
+    scan: scan::<AccountConnectionLimit>().and_logs(logged::clients::account_full),
     page: include_str!("accounts_001_account_connection_limit.md"),
     ..ON_ACCOUNTS
 };

@@ -12,6 +12,7 @@ use crate::check::Check;
 use crate::kit::{
     Bad, Counter, Judged, ON_ACCOUNTS, Outcome, PER_HOUR, RowCheck, Seen, Trouble, scan,
 };
+use crate::logged;
 use crate::report::{Sentence, Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
@@ -25,12 +26,13 @@ pub(super) static CHECK: Check = Check {
     category: "Performance",
     required: &[&[Endpoint::ACCOUNT_STATZ]],
     thresholds: &[&NEW, &PER_HOUR],
-    scan: scan::<AccountSlowConsumers>(),
+    scan: scan::<AccountSlowConsumers>().and_logs(logged::clients::slow_in_account),
     page: include_str!("accounts_002_account_slow_consumers.md"),
     ..ON_ACCOUNTS
 };
 
-static NEW: Threshold = Threshold::count("new", 1, "new slow consumers at which it is reported");
+pub(crate) static NEW: Threshold =
+    Threshold::count("new", 1, "new slow consumers at which it is reported");
 
 struct AccountSlowConsumers;
 

@@ -23,6 +23,7 @@ use crate::kit::{
     AccountClients, Bad, Client, ClientLists, Hidden, Judged, Level, Open, Outcome,
     account_details, account_names, client_named, report,
 };
+use crate::logged;
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::subjects;
@@ -39,7 +40,7 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::ACCOUNTZ_DETAIL], &[Endpoint::CONNZ]],
     enriching: SERVER_ENDPOINTS,
     thresholds: &[&SHARE],
-    scan: Scan::follow::<AccountSubscriptionLimit>(),
+    scan: Scan::follow::<AccountSubscriptionLimit>().and_logs(logged::clients::subscriptions_full),
     page: include_str!("accounts_006_account_subscription_limit.md"),
 };
 

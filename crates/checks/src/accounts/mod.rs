@@ -1,7 +1,7 @@
 //! Checks about accounts.
 
 mod accounts_001_account_connection_limit;
-mod accounts_002_account_slow_consumers;
+pub(crate) mod accounts_002_account_slow_consumers;
 mod accounts_003_inactive_jwt_import;
 mod accounts_004_orphaned_export;
 mod accounts_005_no_subscription_interest;

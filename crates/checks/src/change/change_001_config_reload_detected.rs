@@ -10,6 +10,7 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{Bad, ClusterCheck, Hidden, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
+use crate::logged;
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     title: "servers reloaded their configuration",
     severity: Severity::Info,
     category: "Change",
-    scan: scan_clusters::<ConfigReloadDetected>(),
+    scan: scan_clusters::<ConfigReloadDetected>().and_logs(logged::changes::reloads),
     page: include_str!("change_001_config_reload_detected.md"),
     ..ON_CLUSTERS
 };

@@ -8,6 +8,7 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{Bad, ClusterCheck, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
+use crate::logged;
 use crate::report::{Sentence, Severity};
 use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     title: "the JetStream domain of a cluster changed",
     severity: Severity::Warning,
     category: "Change",
-    scan: scan_clusters::<JetstreamDomainChanged>(),
+    scan: scan_clusters::<JetstreamDomainChanged>().and_logs(logged::changes::domains),
     page: include_str!("change_002_jetstream_domain_changed.md"),
     ..ON_CLUSTERS
 };

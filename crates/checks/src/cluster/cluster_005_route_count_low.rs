@@ -21,6 +21,7 @@ use smol_str::SmolStr;
 use self::pools::Pool;
 use crate::check::{Check, Follow, Scan};
 use crate::kit::{Bad, Judged, Outcome, Pair, YOUNG, all_answered, judge_clusters};
+use crate::logged;
 use crate::report::Severity;
 use crate::server::steps::find_in_logs;
 use crate::verdict::{Citation, Claim, Command, Fact, Judging, Phrase, Reason, Verb, entry};
@@ -36,7 +37,7 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::ROUTEZ, Endpoint::VARZ]],
     enriching: SERVER_ENDPOINTS,
     thresholds: &[&YOUNG],
-    scan: Scan::follow::<RouteCountLow>(),
+    scan: Scan::follow::<RouteCountLow>().and_logs(logged::links::routes),
     page: include_str!("cluster_005_route_count_low.md"),
 };
 

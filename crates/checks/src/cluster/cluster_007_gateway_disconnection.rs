@@ -17,6 +17,7 @@ use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
 use crate::kit::YOUNG;
+use crate::logged;
 use crate::report::{Severity, Subject};
 use crate::subjects::{server as seat, unheard as why_unheard};
 use crate::verdict::{Citation, Claim, Command, FindingDraft, Judging, Phrase, Reason, Verb};
@@ -32,7 +33,7 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::GATEWAYZ]],
     enriching: SERVER_ENDPOINTS,
     thresholds: &[&YOUNG],
-    scan: Scan::follow::<GatewayDisconnection>(),
+    scan: Scan::follow::<GatewayDisconnection>().and_logs(logged::links::gateways),
     page: include_str!("cluster_007_gateway_disconnection.md"),
 };
 

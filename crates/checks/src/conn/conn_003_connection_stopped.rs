@@ -17,6 +17,7 @@ use crate::kit::{
     Bad, Client, Hidden, Judged, Measured, ON_CLIENTS, Outcome, Programs, RowCheck, Seen,
     scan_processes,
 };
+use crate::logged;
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::subjects;
@@ -31,12 +32,12 @@ pub(super) static CHECK: Check = Check {
     category: "Errors",
     required: &[&[Endpoint::CONNZ_CLOSED]],
     thresholds: &[&LEAST, &RECENT],
-    scan: scan_processes::<ConnectionStopped>(),
+    scan: scan_processes::<ConnectionStopped>().and_logs(logged::clients::rejected),
     page: include_str!("conn_003_connection_stopped.md"),
     ..ON_CLIENTS
 };
 
-static LEAST: Threshold = Threshold::count(
+pub(crate) static LEAST: Threshold = Threshold::count(
     "least",
     10,
     "connections closed for one reason at which it is reported; for some reasons one is enough",

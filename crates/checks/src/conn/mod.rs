@@ -2,8 +2,8 @@
 
 mod conn_001_high_client_rtt;
 mod conn_002_client_pending_pressure;
-mod conn_003_connection_stopped;
-mod reasons;
+pub(crate) mod conn_003_connection_stopped;
+pub(crate) mod reasons;
 
 use crate::check::Check;
 

@@ -5,23 +5,23 @@ use crate::verdict::Phrase;
 
 /// What a reason says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Ending {
+pub(crate) struct Ending {
     /// Whether one connection is worth a finding. Of the others a few are everyday life.
-    pub(super) one_is_enough: bool,
+    pub(crate) one_is_enough: bool,
     /// What the server did, in the simple past, and to what: `rejected`, `login`.
-    pub(super) did: (&'static str, &'static str),
+    pub(crate) did: (&'static str, &'static str),
     /// What the server logs for it without debug logging.
-    pub(super) logged: Option<&'static str>,
+    pub(crate) logged: Option<&'static str>,
     /// Whether it happens at the port for leaf nodes, and not to clients.
-    pub(super) is_of_leafs: bool,
-    pub(super) severity: Severity,
+    pub(crate) is_of_leafs: bool,
+    pub(crate) severity: Severity,
     /// What to do, before the name of the client and after it.
     step: [&'static str; 2],
 }
 
 impl Ending {
     /// What to do about these clients. Many have no name and are known by their address.
-    pub(super) fn step(self, clients: &[&str]) -> Phrase {
+    pub(crate) fn step(self, clients: &[&str]) -> Phrase {
         Phrase::from(self.step[0]).names(clients).text(self.step[1])
     }
 
@@ -65,7 +65,7 @@ const fn refused_leaf(before: &'static str, after: &'static str) -> Ending {
 
 /// What a reason says; `None` if connections end like that when all is well, or if another check
 /// reports it: slow consumers are `SERVER_004`, stale connections `SERVER_012`.
-pub(super) fn ending(reason: &str) -> Option<Ending> {
+pub(crate) fn ending(reason: &str) -> Option<Ending> {
     Some(match reason {
         "" | "Client Closed" | "Server Shutdown" | "Kicked" | "Internal Client"
         | "Stale Connection" => return None,

@@ -7,6 +7,7 @@ use crate::check::Check;
 use crate::kit::{
     Grouped, Judged, Lead, ON_CONSUMERS, RowCheck, SILENT_AFTER, Seen, YOUNG, scan, silent_member,
 };
+use crate::logged;
 use crate::report::Severity;
 use crate::verdict::Judging;
 
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&SILENT_AFTER, &YOUNG],
-    scan: scan::<ConsumerReplicaOffline>(),
+    scan: scan::<ConsumerReplicaOffline>().and_logs(logged::quorum::consumer_replica),
     page: include_str!("consumer_001_consumer_replica_offline.md"),
     ..ON_CONSUMERS
 };

@@ -8,6 +8,7 @@ use crate::kit::{
     Entries, Grouped, Judged, Lead, ON_CONSUMERS, Outcome, RowCheck, SILENT_AFTER, Seen,
     lost_quorum, quorum, scan,
 };
+use crate::logged;
 use crate::report::{Severity, Subject};
 use crate::verdict::Judging;
 
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&SILENT_AFTER],
-    scan: scan::<ConsumerQuorumLost>(),
+    scan: scan::<ConsumerQuorumLost>().and_logs(logged::quorum::consumer_lost),
     page: include_str!("consumer_003_consumer_quorum_lost.md"),
     ..ON_CONSUMERS
 };

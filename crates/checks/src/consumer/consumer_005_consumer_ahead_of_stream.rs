@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
 use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, idle_ms, scan};
+use crate::logged;
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Suspicion, Verb};
 use crate::words::number;
@@ -15,7 +16,7 @@ pub(super) static CHECK: Check = Check {
     title: "a consumer is ahead of its stream",
     severity: Severity::Critical,
     category: "Consistency",
-    scan: scan::<ConsumerAheadOfStream>(),
+    scan: scan::<ConsumerAheadOfStream>().and_logs(logged::health::consumer_ahead),
     page: include_str!("consumer_005_consumer_ahead_of_stream.md"),
     ..ON_CONSUMERS
 };

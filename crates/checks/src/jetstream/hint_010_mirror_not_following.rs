@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::{Stream, stream};
 use crate::check::Check;
 use crate::jetstream::origin::{Known, copies_all, has_foreign_sequence, mirrored, missing};
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::logged;
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
 use crate::words::{number, quantity};
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     title: "a mirror has stopped following its source",
     severity: Severity::Warning,
     category: "Consistency",
-    scan: scan::<MirrorNotFollowing>(),
+    scan: scan::<MirrorNotFollowing>().and_logs(logged::health::sources),
     page: include_str!("hint_010_mirror_not_following.md"),
     ..ON_STREAMS
 };

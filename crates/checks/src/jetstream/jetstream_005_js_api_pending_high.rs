@@ -8,6 +8,7 @@ use nats_hindsight_snapshot::Endpoint;
 use crate::check::Check;
 use crate::jetstream::api;
 use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
+use crate::logged;
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     category: "Performance",
     required: &[&[Endpoint::VARZ], &[Endpoint::JSZ]],
     thresholds: &[&INFLIGHT],
-    scan: scan::<ApiPendingHigh>(),
+    scan: scan::<ApiPendingHigh>().and_logs(logged::stalls::api_dropped),
     page: include_str!("jetstream_005_js_api_pending_high.md"),
     ..ON_SERVERS
 };

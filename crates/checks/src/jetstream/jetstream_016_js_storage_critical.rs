@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
+use crate::logged;
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Saturation",
     thresholds: &[&CRITICAL],
-    scan: scan::<JsStorageCritical>(),
+    scan: scan::<JsStorageCritical>().and_logs(logged::storage::file_full),
     page: include_str!("jetstream_016_js_storage_critical.md"),
     ..ON_SERVER_LOAD
 };

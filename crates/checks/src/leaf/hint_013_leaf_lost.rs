@@ -15,6 +15,7 @@ use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
 use crate::kit::YOUNG;
+use crate::logged;
 use crate::report::{Severity, Subject, rfc3339};
 use crate::settings::Threshold;
 use crate::subjects::{seat_of, silent_servers, unheard};
@@ -33,7 +34,7 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::LEAFZ]],
     enriching: SERVER_ENDPOINTS,
     thresholds: &[&LONG_GONE, &ROAMING, &YOUNG],
-    scan: Scan::follow::<LeafLost>(),
+    scan: Scan::follow::<LeafLost>().and_logs(logged::links::leaf_nodes),
     page: include_str!("hint_013_leaf_lost.md"),
 };
 

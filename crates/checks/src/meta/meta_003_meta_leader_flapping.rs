@@ -8,6 +8,7 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
+use crate::logged;
 use crate::report::{Severity, rfc3339};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Reading, Reason, Verb, millis_between};
@@ -20,15 +21,15 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Errors",
     thresholds: &[&CHANGES, &WINDOW],
-    scan: scan::<MetaLeaderFlapping>(),
+    scan: scan::<MetaLeaderFlapping>().and_logs(logged::meta::flapping),
     page: include_str!("meta_003_meta_leader_flapping.md"),
     ..ON_META_GROUPS
 };
 
-static CHANGES: Threshold =
+pub(crate) static CHANGES: Threshold =
     Threshold::count("changes", 2, "most leader changes within the window that are not reported");
 
-static WINDOW: Threshold =
+pub(crate) static WINDOW: Threshold =
     Threshold::seconds("window", 3600, "time over which leader changes are counted");
 
 /// Epochs that it takes to see changes that follow each other.

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{JetStream, jetstream};
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
+use crate::logged;
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Reading, Verb};
@@ -17,15 +18,15 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&SLOW, &VERY_SLOW],
-    scan: scan::<MetaSnapshotSlow>(),
+    scan: scan::<MetaSnapshotSlow>().and_logs(logged::meta::slow_snapshot),
     page: include_str!("meta_004_meta_snapshot_slow.md"),
     ..ON_META_GROUPS
 };
 
-pub(super) static SLOW: Threshold =
+pub(crate) static SLOW: Threshold =
     Threshold::seconds("slow", 5, "duration of a meta snapshot at which it counts as slow");
 
-static VERY_SLOW: Threshold =
+pub(crate) static VERY_SLOW: Threshold =
     Threshold::seconds("very_slow", 30, "duration of a meta snapshot at which it is critical");
 
 struct MetaSnapshotSlow;

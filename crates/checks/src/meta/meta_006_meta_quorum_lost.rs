@@ -7,6 +7,7 @@ use crate::check::Check;
 use crate::kit::{
     Grouped, Judged, Lead, ON_META_GROUPS, RowCheck, SILENT_AFTER, Seen, quorum, scan,
 };
+use crate::logged;
 use crate::report::Severity;
 use crate::verdict::Judging;
 
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&SILENT_AFTER],
-    scan: scan::<MetaQuorumLost>(),
+    scan: scan::<MetaQuorumLost>().and_logs(logged::meta::no_leader),
     page: include_str!("meta_006_meta_quorum_lost.md"),
     ..ON_META_GROUPS
 };

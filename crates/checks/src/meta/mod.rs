@@ -2,8 +2,8 @@
 
 mod meta_001_meta_peer_offline;
 mod meta_002_meta_leader_disagreement;
-mod meta_003_meta_leader_flapping;
-mod meta_004_meta_snapshot_slow;
+pub(crate) mod meta_003_meta_leader_flapping;
+pub(crate) mod meta_004_meta_snapshot_slow;
 mod meta_005_meta_state_growth;
 mod meta_006_meta_quorum_lost;
 mod meta_007_meta_even_size;

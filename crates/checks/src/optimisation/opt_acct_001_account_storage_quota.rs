@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use self::quotas::{Quota, quotas, streams};
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_JETSTREAM_ACCOUNTS, Open, Outcome, RowCheck, Seen, scan};
+use crate::logged;
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&NEAR, &FULL],
-    scan: scan::<AccountStorageQuota>(),
+    scan: scan::<AccountStorageQuota>().and_logs(logged::storage::quota_full),
     page: include_str!("opt_acct_001_account_storage_quota.md"),
     ..ON_JETSTREAM_ACCOUNTS
 };

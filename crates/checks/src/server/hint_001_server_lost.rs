@@ -20,6 +20,7 @@ use self::loss::Loss;
 use self::replacements::{Replacements, SeatKey};
 use self::visitors::Visitors;
 use crate::check::{Check, Follow, Scan};
+use crate::logged;
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::subjects::server;
@@ -35,7 +36,7 @@ pub(super) static CHECK: Check = Check {
     required: &[SERVER_ENDPOINTS],
     enriching: &[Endpoint::EVENTS],
     thresholds: &[&LONG_GONE],
-    scan: Scan::follow::<ServerLost>(),
+    scan: Scan::follow::<ServerLost>().and_logs(logged::absences::lost),
     page: include_str!("hint_001_server_lost.md"),
 };
 

@@ -14,6 +14,7 @@ use crate::kit::{
     Bad, CRITICAL_WITHIN, ClusterCheck, EXPIRING_WITHIN, Hidden, Judged, ON_CLUSTERS, Outcome,
     Seen, URGENT_WITHIN, cluster_of, scan_clusters, urgency,
 };
+use crate::logged;
 use crate::report::Severity;
 use crate::server::steps::with_reload;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
@@ -26,7 +27,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&EXPIRING_WITHIN, &URGENT_WITHIN, &CRITICAL_WITHIN],
-    scan: scan_clusters::<CertificateExpiring>(),
+    scan: scan_clusters::<CertificateExpiring>().and_logs(logged::links::expired),
     page: include_str!("hint_006_certificate_expiring.md"),
     ..ON_CLUSTERS
 };

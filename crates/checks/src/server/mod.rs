@@ -6,21 +6,24 @@ mod hint_003_clock_skew;
 mod hint_006_certificate_expiring;
 mod hint_007_memory_limit_near;
 mod hint_008_disk_waiting;
+mod hint_018_start_refused;
+mod hint_019_store_damaged;
+pub(crate) mod hint_020_server_stalls;
 mod links;
-mod server_001_connection_readiness_failure;
-mod server_002_version_mismatch;
+pub(crate) mod server_001_connection_readiness_failure;
+pub(crate) mod server_002_version_mismatch;
 mod server_003_high_cpu_usage;
-mod server_004_slow_consumers;
+pub(crate) mod server_004_slow_consumers;
 mod server_005_jetstream_memory_pressure;
 mod server_006_jetstream_domain_whitespace;
 mod server_007_authentication_not_required;
-mod server_008_server_restarted;
+pub(crate) mod server_008_server_restarted;
 mod server_010_high_route_rtt;
 mod server_011_connection_count_high;
 mod server_012_stale_connections;
-mod server_013_stalled_clients;
+pub(crate) mod server_013_stalled_clients;
 mod server_014_jetstream_subsystem_unhealthy;
-mod server_015_stream_recovery_failure;
+pub(crate) mod server_015_stream_recovery_failure;
 mod server_016_account_resolution_failure;
 mod server_017_jetstream_storage_pressure;
 mod server_018_high_gateway_rtt;
@@ -37,6 +40,9 @@ pub const CHECKS: &[&Check] = &[
     &hint_006_certificate_expiring::CHECK,
     &hint_007_memory_limit_near::CHECK,
     &hint_008_disk_waiting::CHECK,
+    &hint_018_start_refused::CHECK,
+    &hint_019_store_damaged::CHECK,
+    &hint_020_server_stalls::CHECK,
     &server_001_connection_readiness_failure::CHECK,
     &server_002_version_mismatch::CHECK,
     &server_003_high_cpu_usage::CHECK,

@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::tables::Health;
 use super::health::{About, FAULTS, faults};
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, scan};
+use crate::logged;
 use crate::report::Severity;
 use crate::server::steps::find_in_log;
 use crate::settings::Threshold;
@@ -19,12 +20,12 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Health",
     thresholds: &[&STARTING, &YOUNG],
-    scan: scan::<ConnectionReadinessFailure>(),
+    scan: scan::<ConnectionReadinessFailure>().and_logs(logged::startup::slow),
     page: include_str!("server_001_connection_readiness_failure.md"),
     ..ON_HEALTH
 };
 
-static STARTING: Threshold =
+pub(crate) static STARTING: Threshold =
     Threshold::seconds("starting", 600, "startup time after which it is a warning");
 
 struct ConnectionReadinessFailure;

@@ -12,6 +12,7 @@ use crate::kit::{
     Bad, Counter, Ended, HOUR_MS, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen,
     Trouble, scan,
 };
+use crate::logged;
 use crate::report::{Sentence, Severity, Subject};
 use crate::server::steps::{find_in_log, search_log};
 use crate::settings::Threshold;
@@ -25,12 +26,12 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&NEW, &PER_HOUR],
-    scan: scan::<SlowConsumers>(),
+    scan: scan::<SlowConsumers>().and_logs(logged::clients::slow_consumers),
     page: include_str!("server_004_slow_consumers.md"),
     ..ON_SERVER_LOAD
 };
 
-static NEW: Threshold =
+pub(crate) static NEW: Threshold =
     Threshold::count("new", 1, "number of new slow consumers at which it is reported");
 
 /// A single reply mentions this many slow consumers, unless that is less than one per day of uptime.

@@ -11,6 +11,7 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{Bad, Hidden, Judged, ON_SERVER_LOAD, Outcome, RowCheck, Seen, scan};
+use crate::logged;
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Judging, millis_between};
@@ -22,12 +23,12 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Change",
     thresholds: &[&LOOP, &ROLLING],
-    scan: scan::<ServerRestarted>(),
+    scan: scan::<ServerRestarted>().and_logs(logged::restarts::restarted),
     page: include_str!("server_008_server_restarted.md"),
     ..ON_SERVER_LOAD
 };
 
-static LOOP: Threshold =
+pub(crate) static LOOP: Threshold =
     Threshold::seconds("loop", 3600, "three restarts within this time are a restart loop");
 
 static ROLLING: Threshold = Threshold::seconds(

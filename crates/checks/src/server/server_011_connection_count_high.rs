@@ -7,6 +7,7 @@ use nats_hindsight_model::version;
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVERS, Open, RowCheck, Seen, scan};
+use crate::logged;
 use crate::report::Severity;
 use crate::server::steps::{find_in_log, with_reload};
 use crate::settings::Threshold;
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE],
-    scan: scan::<ConnectionCountHigh>(),
+    scan: scan::<ConnectionCountHigh>().and_logs(logged::clients::server_full),
     page: include_str!("server_011_connection_count_high.md"),
     ..ON_SERVERS
 };

@@ -9,6 +9,7 @@ use crate::check::Check;
 use crate::kit::{
     Bad, Counter, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, Trouble, scan,
 };
+use crate::logged;
 use crate::report::Severity;
 use crate::server::steps::search_log;
 use crate::settings::Threshold;
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Errors",
     thresholds: &[&NEW, &SHARE, &PER_HOUR],
-    scan: scan::<StaleConnections>(),
+    scan: scan::<StaleConnections>().and_logs(logged::links::stale),
     page: include_str!("server_012_stale_connections.md"),
     ..ON_SERVER_LOAD
 };

@@ -11,6 +11,7 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{Bad, Counter, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, scan};
+use crate::logged;
 use crate::report::{Sentence, Severity, Subject};
 use crate::server::steps::find_in_log;
 use crate::settings::Threshold;
@@ -23,12 +24,13 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Performance",
     thresholds: &[&NEW, &PER_HOUR],
-    scan: scan::<StalledClients>(),
+    scan: scan::<StalledClients>().and_logs(logged::clients::stalled),
     page: include_str!("server_013_stalled_clients.md"),
     ..ON_SERVER_LOAD
 };
 
-static NEW: Threshold = Threshold::count("new", 10, "number of new stalls at which it is reported");
+pub(crate) static NEW: Threshold =
+    Threshold::count("new", 10, "number of new stalls at which it is reported");
 
 /// Most names in the details of a finding.
 const SHOWN: usize = 50;

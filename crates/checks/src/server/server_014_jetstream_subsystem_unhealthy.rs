@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::Health;
 use super::health::{About, FAULTS, faults};
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, neighbours, scan};
+use crate::logged;
 use crate::report::{Severity, Subject};
 use crate::server::steps::{find_in_log, search_log};
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&YOUNG],
-    scan: scan::<JetstreamSubsystemUnhealthy>(),
+    scan: scan::<JetstreamSubsystemUnhealthy>().and_logs(logged::health::jetstream),
     page: include_str!("server_014_jetstream_subsystem_unhealthy.md"),
     ..ON_HEALTH
 };

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::health::{About, FAULTS, Fault, faults};
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, neighbours, scan};
+use crate::logged;
 use crate::report::{Sentence, Severity, Subject};
 use crate::server::steps::find_in_log;
 use crate::settings::Threshold;
@@ -20,12 +21,12 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Consistency",
     thresholds: &[&LASTING, &YOUNG],
-    scan: scan::<StreamRecoveryFailure>(),
+    scan: scan::<StreamRecoveryFailure>().and_logs(logged::health::replicas),
     page: include_str!("server_015_stream_recovery_failure.md"),
     ..ON_HEALTH
 };
 
-static LASTING: Threshold = Threshold::seconds(
+pub(crate) static LASTING: Threshold = Threshold::seconds(
     "lasting",
     600,
     "time after which a replica that is not current is a warning",

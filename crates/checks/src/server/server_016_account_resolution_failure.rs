@@ -7,6 +7,7 @@ use smol_str::SmolStr;
 use super::health::{About, FAULTS, faults};
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, scan};
+use crate::logged;
 use crate::report::{Sentence, Severity};
 use crate::server::steps::find_in_log;
 use crate::subjects;
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Consistency",
     thresholds: &[&YOUNG],
-    scan: scan::<AccountResolutionFailure>(),
+    scan: scan::<AccountResolutionFailure>().and_logs(logged::health::accounts),
     page: include_str!("server_016_account_resolution_failure.md"),
     ..ON_HEALTH
 };

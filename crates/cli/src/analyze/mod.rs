@@ -43,6 +43,7 @@ const EXAMPLES: &str = "\
 Examples:
   hindsight analyze recordings
   hindsight analyze recordings --open
+  hindsight analyze a1.log a2.log.gz --log-zone Europe/Berlin
   hindsight analyze recordings --finding 035f
   hindsight analyze recordings --from 2026-11-21T02:00:00Z --check SERVICE_002
   hindsight analyze recordings --from 12:20 --to 12:22:29
@@ -56,7 +57,7 @@ Exit codes:
   0  nothing at or above --fail-on
   1  something at or above --fail-on
   2  invalid options, a time range without an epoch, or a result could not be written
-  3  no epoch or saved report can be read, or no check had enough data
+  3  no epoch, server log or saved report can be read, or no check had enough data
   4  --require-coverage, and an epoch is incomplete, a check cannot judge the last one,
      or a file with evidence was not read";
 
@@ -214,7 +215,8 @@ fn read(
         results::protect(inputs, destinations())?;
         return Ok((report, Vec::new()));
     }
-    let intake = sources::open_sources(&sources, &limits)?;
+    let mut intake = sources::open_sources(&sources, &limits)?;
+    intake.set_log_zones(args.sources.log_zones());
     saved::note_skipped(paths, &intake);
     inputs.add(results::recorded_in(&intake));
     results::protect(inputs, destinations())?;

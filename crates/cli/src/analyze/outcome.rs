@@ -70,7 +70,8 @@ fn not_judged(report: &Report) -> Option<String> {
         .iter()
         .flat_map(|system| &system.checks)
         .any(|check| check.ok + check.finding + check.not_applicable > 0);
-    let shows_trouble = report.systems.iter().any(|system| !system.unproven.is_empty());
+    let shows_trouble =
+        report.systems.iter().any(|system| !system.unproven.is_empty() || !system.logs.is_empty());
     (!evaluated && !shows_trouble).then(|| {
         "no check had enough data; the report says what is missing and how to record it".into()
     })
@@ -100,6 +101,12 @@ fn unread(report: &Report) -> Option<String> {
 
 /// What was asked for and is missing. For a check that the user named, all that it lacks counts.
 fn incomplete(system: &SystemReport, named: &[&str]) -> Option<String> {
+    if system.has_only_logs() {
+        return Some(format!(
+            "--require-coverage: there are only logs of {}, and most checks need a recording",
+            system.system
+        ));
+    }
     if let Some(epoch) = system.epochs.iter().find(|epoch| !epoch.complete) {
         return Some(format!(
             "--require-coverage: epoch {} of {} is incomplete",

@@ -61,7 +61,7 @@ fn sources(finding: &Finding) -> String {
 }
 
 fn times(page: &Page<'_>, finding: &Finding) -> Markup {
-    let last_seen = second_beside(&finding.last_seen.time, &finding.opened.moment.time);
+    let last_seen = second_beside(finding.last_seen.when(), finding.opened.moment.when());
     html! {
         dl {
             dt { "Subject" } dd { (name(&subject::name(&finding.subject))) }

@@ -8,7 +8,7 @@ use super::{Page, bars, notes};
 use crate::{overview, subject};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{
-    Event, EventRow, Finding, Line, Sentence, Severity, SystemReport,
+    Event, EventRow, Finding, Line, Moment, Sentence, Severity, SystemReport,
 };
 use nats_hindsight_analyzer::words::{self, count, known, second};
 
@@ -87,15 +87,16 @@ fn heading(page: &Page<'_>, findings: usize) -> Markup {
                 span {}
                 h3 { @if findings > 0 { "Findings" } @else { "Timeline" } }
                 (bars::times(system, axis))
-                span class="soft" { @if system.epochs.iter().any(|epoch| !epoch.time_unknown) { "UTC" } }
+                span class="soft" { @if system.epochs.iter().any(|epoch| !epoch.time_unknown) { (plain::shown(&system.zone())) } }
             }
             div class="row context" {
                 span {}
                 span { "What was recorded" }
                 (bars::epochs(system, axis))
                 span class="soft" {
-                    @if axis.has_dots() { (system.epochs.len()) " epochs, " }
-                    @if incomplete > 0 { (incomplete) " incomplete" }
+                    @if axis.has_dots() && !system.has_only_logs() { (system.epochs.len()) " epochs, " }
+                    @if system.has_only_logs() { "only logs" }
+                    @else if incomplete > 0 { (incomplete) " incomplete" }
                     @else if system.headline.caveat.is_empty() { "all complete" }
                     @else { "part of the system" }
                 }
@@ -147,8 +148,8 @@ pub(super) fn filter(system: &SystemReport) -> Markup {
 
 fn draw(page: &Page<'_>, row: &Row<'_>, in_full: usize, starts_open: bool) -> Markup {
     let Row { findings, line, is_effect } = row;
-    let first = findings.iter().map(|finding| finding.opened.moment.time.as_str()).min();
-    let until = line.until.as_ref().map_or(page.system.end(), |until| until.time.as_str());
+    let first = findings.iter().map(|finding| finding.opened.moment.when()).min();
+    let until = line.until.as_ref().map_or(page.system.end(), Moment::when);
     let further = findings.get(in_full..).unwrap_or_default();
     let named = page.room.of(NAMED);
     let place = |at: usize| match (at, findings.len()) {

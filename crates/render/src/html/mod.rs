@@ -13,6 +13,7 @@ mod findings;
 mod head;
 mod histories;
 mod inline;
+mod logs;
 mod map;
 mod measure;
 mod notes;
@@ -183,6 +184,7 @@ fn section(page: &Page<'_>, changes: &[Changed]) -> Markup {
             (notes::exceptions(page.system))
             footer {
                 (changes::list(page, &changes))
+                (logs::section(page.system))
                 (notes::checks(page))
             }
         }

@@ -13,7 +13,7 @@ use nats_hindsight_analyzer::report::{BlindSpot, CheckTotals, Report, SystemRepo
 use nats_hindsight_analyzer::words::{capital, count, epochs, first_of};
 
 /// Most entries of a list.
-const LISTED: usize = 40;
+pub(super) const LISTED: usize = 40;
 /// Most checks that are named together.
 const CHECKS: usize = 4;
 
@@ -54,7 +54,14 @@ pub(super) fn checks(page: &Page<'_>) -> Markup {
         (Outcome::Passed, "passed"),
         (Outcome::Reported, "had findings"),
         (Outcome::LackedData, "lacked some data"),
-        (Outcome::DidNotApply, "did not apply"),
+        (
+            Outcome::DidNotApply,
+            if system.has_only_logs() {
+                "cannot be decided from these logs"
+            } else {
+                "did not apply"
+            },
+        ),
     ];
     let groups = groups.map(|(outcome, words)| {
         let checks = system.checks.iter().filter(|check| Outcome::of(check) == outcome);

@@ -9,7 +9,8 @@ use crate::subject::name_or_short_key;
 use crate::value::{label, recorded, scalar};
 use nats_hindsight_analyzer::report::{Evidence, Finding, Gap, SystemReport};
 use nats_hindsight_analyzer::words::{
-    at_least, at_most, began, between, clock, clock_beside, count, ended, epochs, is_unknown,
+    at_least, at_most, began, between, clock, clock_beside, count, duration_ms, ended, epochs,
+    is_unknown,
 };
 
 /// Facts shown; the rest is counted.
@@ -81,6 +82,12 @@ fn title(canvas: &mut Canvas, finding: &Finding) {
 fn happened(finding: &Finding) -> String {
     let last = &finding.last_seen;
     match &finding.opened.last_good {
+        _ if let Some(at) = &finding.opened.moment.at => {
+            match last.at.as_ref().filter(|last| *last != at) {
+                Some(last) => format!("from {} to {}", clock(at), clock_beside(last, at)),
+                None => format!("at {}", clock(at)),
+            }
+        }
         _ if is_unknown(&last.time) => format!("at an unknown time, seen in epoch {}", last.epoch),
         Some(good) => {
             let (from, to) = (clock(&good.time), clock_beside(&last.time, &good.time));
@@ -100,7 +107,9 @@ fn interval(canvas: &mut Canvas, system: &SystemReport, finding: &Finding) {
     if let Some(lasting) = lasting(system, finding) {
         canvas.labelled(INDENT, "lasting", &lasting);
     }
-    canvas.labelled(INDENT, "seen", &seen(finding));
+    if finding.last_seen.at.is_none() {
+        canvas.labelled(INDENT, "seen", &seen(finding));
+    }
 }
 
 fn time(canvas: &mut Canvas, system: &SystemReport, finding: &Finding) {
@@ -108,6 +117,9 @@ fn time(canvas: &mut Canvas, system: &SystemReport, finding: &Finding) {
         canvas.labelled(INDENT, "happened", &happened(finding));
     } else {
         interval(canvas, system, finding);
+    }
+    if let Some(server) = &finding.clock {
+        canvas.labelled(INDENT, "clock", &format!("that of {server}, whose zone is not known"));
     }
     if finding.flaps > 0 {
         let before = count(finding.flaps, "earlier occurrence", "earlier occurrences");
@@ -125,14 +137,21 @@ fn still_open(finding: &Finding) -> String {
         (true, true) => "open, last seen at",
         (false, _) => "not known; last seen at",
     };
-    format!("{state} {} (epoch {})", clock(&last.time), last.epoch)
+    match &last.at {
+        Some(at) => format!("{state} {}", clock(at)),
+        None => format!("{state} {} (epoch {})", clock(&last.time), last.epoch),
+    }
 }
 
 /// How long it lasted at least, and at most if the previous epoch was good. An open finding may last
 /// until the last epoch, even if that epoch could not be judged.
 fn lasting(system: &SystemReport, finding: &Finding) -> Option<String> {
-    let start = &finding.opened.moment.time;
-    let seen = between(start, &finding.last_seen.time)?;
+    let start = finding.opened.moment.when();
+    let exact_end = finding.closed.as_ref().and_then(|closed| closed.moment.at.as_deref());
+    if let Some(end) = exact_end.filter(|_| finding.opened.moment.at.is_some()) {
+        return between(start, end).filter(|ms| *ms > 0).map(duration_ms);
+    }
+    let seen = between(start, finding.last_seen.when())?.max(0);
     // The check may know of a time before the first epoch.
     let least = seen.max(finding.lasting_at_least_ms().unwrap_or(0));
     let end = match &finding.closed {

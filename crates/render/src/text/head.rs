@@ -22,7 +22,7 @@ pub(super) fn draw(canvas: &mut Canvas, report: &Report) {
         canvas.wrapped(0, Tone::Strong, &format!("{label}{}", system.headline.caveat));
     }
     canvas.paragraph(0, &inputs(report));
-    canvas.line(0, &[(Tone::Plain, &time_range(report))]);
+    canvas.paragraph(0, &time_range(report));
     if report.systems.is_empty() {
         return;
     }
@@ -60,12 +60,14 @@ fn counts(canvas: &mut Canvas, report: &Report) {
 }
 
 fn inputs(report: &Report) -> String {
-    let total: usize = report.systems.iter().map(|system| system.epochs.len()).sum();
-    let collectors: BTreeSet<&str> = report
+    let epochs = report
         .systems
         .iter()
-        .flat_map(|system| system.epochs.iter().map(|epoch| epoch.collector.as_str()))
-        .collect();
+        .flat_map(|system| &system.epochs)
+        .filter(|epoch| epoch.from.is_none());
+    let (total, collectors) =
+        (epochs.clone().count(), epochs.map(|epoch| epoch.collector.as_str()));
+    let collectors: BTreeSet<&str> = collectors.collect();
     let system = match report.systems.as_slice() {
         [] => "of no system".to_owned(),
         [only] => format!("of system {}", only.system),
@@ -74,11 +76,14 @@ fn inputs(report: &Report) -> String {
     let files = report.inputs.iter().flat_map(Input::files);
     let read =
         files.filter(|file| matches!(file.outcome.state, FileState::Read | FileState::PartlyRead));
-    let text = format!(
-        "Read {}: {} {system}, by",
-        count(read.count(), "file", "files"),
-        count(total, "epoch", "epochs"),
-    );
+    let files = count(read.count(), "file", "files");
+    let logs = report.systems.iter().flat_map(|system| &system.logs);
+    let logs = logs.clone().next().map(|_| crate::logs::counted(logs));
+    if let Some(logs) = logs.as_ref().filter(|_| total == 0) {
+        return format!("Read {files}: {logs} {system}.");
+    }
+    let logs = logs.map(|logs| format!("{logs}, and ")).unwrap_or_default();
+    let text = format!("Read {files}: {logs}{} {system}, by", count(total, "epoch", "epochs"));
     match collectors.first() {
         None => format!("{text} no collector."),
         Some(only) if collectors.len() == 1 => format!("{text} collector {only}."),
@@ -88,13 +93,17 @@ fn inputs(report: &Report) -> String {
 
 fn time_range(report: &Report) -> String {
     let times = || report.systems.iter().flat_map(|system| &system.epochs).map(|epoch| &epoch.time);
+    let mut zones =
+        report.systems.iter().map(SystemReport::zone).collect::<BTreeSet<_>>().into_iter();
+    let zone =
+        zones.next().filter(|_| zones.len() == 0).unwrap_or_else(|| "by several clocks".to_owned());
     match (times().filter(|time| !is_unknown(time)).min(), times().max()) {
         (_, Some(to)) if is_unknown(to) => "At an unknown time.".to_owned(),
-        (Some(from), Some(to)) if from == to => format!("At {} UTC.", clock(from)),
+        (Some(from), Some(to)) if from == to => format!("At {} {zone}.", clock(from)),
         (Some(from), Some(to)) => {
             let duration =
                 between(from, to).map_or_else(String::new, |ms| format!(", {}", duration_ms(ms)));
-            format!("From {} to {} UTC{duration}.", clock(from), clock(to))
+            format!("From {} to {} {zone}{duration}.", clock(from), clock(to))
         }
         _ => "Nothing to judge.".to_owned(),
     }
@@ -147,6 +156,9 @@ fn not_seen(report: &Report) -> Vec<String> {
 }
 
 fn not_seen_of(system: &SystemReport) -> Vec<String> {
+    if system.has_only_logs() {
+        return system.headline.not_seen.iter().map(ToString::to_string).collect();
+    }
     let mut parts = Vec::new();
     if system.range.is_some() {
         // The headline puts the range first.

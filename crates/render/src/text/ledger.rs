@@ -46,8 +46,8 @@ fn row([from, to, least, most]: [&str; 4]) -> String {
 
 fn draw_window(canvas: &mut Canvas, window: &Finding) {
     canvas.wrapped(2, Tone::Strong, &name(&window.subject));
-    let from = &window.opened.moment.time;
-    let to = if window.is_current() { "open" } else { &window.last_seen.time };
+    let from = window.opened.moment.when();
+    let to = if window.is_current() { "open" } else { window.last_seen.when() };
     let lasted =
         |key: &str, bound: fn(i64) -> String| match window.details.get(key).and_then(Value::as_i64)
         {

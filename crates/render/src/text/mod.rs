@@ -8,6 +8,7 @@ mod finding;
 mod grid;
 mod head;
 mod ledger;
+mod logs;
 mod matrix;
 mod not_known;
 mod overview;
@@ -75,7 +76,10 @@ fn draw_system(canvas: &mut Canvas, system: &SystemReport, report: &Report) {
     not_known::missing(canvas, &system.blind);
     not_known::unseen(canvas, &system.unseen);
     checked::exceptions(canvas, &system.exceptions);
-    checked::totals(canvas, &system.checks);
+    logs::draw(canvas, &system.logs, &system.unknown_lines);
+    let mut checks = system.checks.clone();
+    checks.retain(|check| check.subjects > 0 || !system.has_only_logs());
+    checked::totals(canvas, &checks);
     checked::coverage(canvas, &system.coverage);
 }
 

@@ -17,6 +17,7 @@ const ROWS: usize = 40;
 pub fn survey(survey: &Survey, style: bool) -> String {
     let mut canvas = Canvas::new(style);
     inputs(&mut canvas, survey);
+    super::logs::draw(&mut canvas, &survey.logs, &survey.unknown_lines);
     epochs(&mut canvas, &survey.epochs);
     servers(&mut canvas, &survey.epochs);
     clocks(&mut canvas, &survey.epochs);

@@ -8,7 +8,7 @@ use nats_hindsight_analyzer::report::*;
 use nats_hindsight_analyzer::verdict::{Claim, Verb};
 
 fn moment(epoch: usize) -> Moment {
-    Moment { epoch, time: format!("2026-11-21T02:{:02}:00.000Z", epoch % 60) }
+    Moment { at: None, epoch, time: format!("2026-11-21T02:{:02}:00.000Z", epoch % 60) }
 }
 
 fn change(epoch: usize, severity: Severity, stage: &str) -> Change {
@@ -33,6 +33,7 @@ fn details() -> Value {
 
 fn finding() -> Finding {
     Finding {
+        clock: None,
         code: "SERVER_002",
         slug: "server-version-mismatch",
         aliases: vec!["nats-audit:SERVER_002"],
@@ -107,6 +108,7 @@ fn coverage() -> Vec<CoverageRow> {
 
 fn system(epochs: usize) -> SystemReport {
     let row = |index| EpochRow {
+        from: None,
         index,
         uuid: format!("u{index}"),
         time: moment(index).time,
@@ -116,6 +118,9 @@ fn system(epochs: usize) -> SystemReport {
         digest: "sha256:00".into(),
     };
     SystemReport {
+        clock: None,
+        logs: Vec::new(),
+        unknown_lines: Vec::new(),
         range: None,
         system: "prod".into(),
         headline: Headline::default(),

@@ -16,6 +16,7 @@ pub(super) fn legend(canvas: &mut Canvas, system: &SystemReport) {
         return;
     }
     let stands_for = match per_character(system.epochs.len(), WIDTH) {
+        _ if system.has_only_logs() => "from the first line of the logs to the last".to_owned(),
         1 => "one character per epoch".to_owned(),
         step => format!("one character stands for {step} epochs and shows the worst of them"),
     };

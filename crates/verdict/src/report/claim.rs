@@ -296,6 +296,15 @@ impl Claim {
         sure
     }
 
+    /// The same, with the causes and the contributors of another claim about the same finding.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn instead_of(mut self, other: &Self) -> Self {
+        self.causes.extend(other.causes.iter().cloned());
+        self.contributors = self.contributors.or_else(|| other.contributors.clone());
+        self
+    }
+
     /// Whether the check gave a reason for its certainty.
     #[doc(hidden)]
     pub fn says_how_sure(&self) -> bool {

@@ -71,6 +71,9 @@ pub struct Finding {
     pub also_explained_by: Vec<String>,
     /// Id of the finding of another check that says the same.
     pub told_by: Option<String>,
+    /// The server by whose clock its exact times are, if that clock cannot be compared with the others of the system.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub clock: Option<String>,
     /// When it began.
     pub opened: Opened,
     /// Last epoch in which it was seen.
@@ -114,14 +117,21 @@ impl Finding {
     /// Whether the last epoch has the finding. One that is not closed may only have been out of sight
     /// since [`Self::last_seen`].
     pub fn is_current(&self) -> bool {
-        let last = self.verdicts.last().map(|run| run.1);
-        self.closed.is_none() && last.is_none_or(|last| last == self.last_seen.epoch)
+        // A log may end before the epoch that its last line counts for.
+        let is_seen = |run: &VerdictRun| {
+            run.1 == self.last_seen.epoch && (self.last_seen.at.is_none() || run.2 == "finding")
+        };
+        self.closed.is_none() && self.verdicts.last().is_none_or(is_seen)
     }
 
     /// The epoch by which it had begun. An event may add up what happened in several epochs in a row.
     #[doc(hidden)]
     pub const fn began_by(&self) -> &Moment {
-        if self.momentary { &self.last_seen } else { &self.opened.moment }
+        if self.momentary && self.opened.moment.at.is_none() {
+            &self.last_seen
+        } else {
+            &self.opened.moment
+        }
     }
 
     /// Severity at the end while it is open, else the worst it had.
@@ -200,6 +210,20 @@ pub struct Moment {
     /// Start of that epoch.
     #[serde(deserialize_with = "saved::time")]
     pub time: String,
+    /// The exact time, if a server log gives it. The epoch is then the first one that is not earlier, or else the last.
+    #[serde(
+        default,
+        skip_serializing_if = "Option::is_none",
+        deserialize_with = "saved::exact_time"
+    )]
+    pub at: Option<String>,
+}
+
+impl Moment {
+    /// The exact time if it is known, and else the start of the epoch.
+    pub fn when(&self) -> &str {
+        self.at.as_ref().unwrap_or(&self.time)
+    }
 }
 
 /// Equal verdicts in a row: first epoch, last epoch, and `ok`, `finding`, `unknown`,
@@ -250,13 +274,13 @@ pub struct Evidence {
     pub value: Value,
     /// Epoch that recorded it.
     pub epoch: usize,
-    /// Endpoint that was asked.
+    /// Endpoint that was asked, or `LOG` for a line of a server log.
     pub endpoint: String,
     /// The server or service instance that answered, or that was asked.
     pub source: String,
-    /// Path to the value.
+    /// Path to the value; `file:line` in a log.
     pub path: String,
-    /// `file:line` of the value, if it is from a saved reply or from output of the `nats` tool.
+    /// `file:line` of the value, if it is from a log, a saved reply or output of the `nats` tool.
     #[serde(rename = "where", skip_serializing_if = "Option::is_none")]
     pub where_: Option<String>,
 }

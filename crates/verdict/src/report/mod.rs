@@ -13,6 +13,7 @@ mod command;
 mod coverage;
 mod digest;
 mod finding;
+mod logs;
 mod measure;
 mod overview;
 mod phrase;
@@ -44,6 +45,7 @@ pub use coverage::{BlindSpot, CheckTotals, CoverageGap, CoverageRow, Exception, 
 pub use digest::digest;
 pub use digest::fingerprint;
 pub use finding::{Change, Closed, Evidence, Finding, Gap, Moment, Opened, VerdictRun};
+pub use logs::{LineCount, LogRow, UnknownLine};
 pub use measure::{Amount, Contributor, Limit, Measure, Series, Unit};
 pub use overview::EventRow;
 pub use overview::{
@@ -269,6 +271,16 @@ pub struct SystemReport {
     pub pauses: Vec<Pause>,
     /// Requests to each endpoint, and how they went.
     pub coverage: Vec<CoverageRow>,
+    /// The logs of its servers.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub logs: Vec<LogRow>,
+    /// The most frequent warnings and errors in these logs that are of no known kind.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unknown_lines: Vec<UnknownLine>,
+    /// The server by whose clock all times are, if only logs were read and their zone is not known. Such times are
+    /// written as if that clock showed UTC.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub clock: Option<String>,
     /// What the system consists of.
     #[serde(default)]
     pub overview: Overview,
@@ -285,6 +297,18 @@ impl SystemReport {
     pub fn end(&self) -> &str {
         self.epochs.last().map_or("", |epoch| epoch.time.as_str())
     }
+
+    /// Whether there is no recording, and slices of the logs stand for epochs.
+    pub fn has_only_logs(&self) -> bool {
+        self.epochs.first().is_some_and(|epoch| epoch.from.is_some())
+    }
+
+    /// What follows a time to say on which clock it is.
+    pub fn zone(&self) -> String {
+        self.clock
+            .as_ref()
+            .map_or_else(|| "UTC".to_owned(), |server| format!("by the clock of {server}"))
+    }
 }
 
 /// One epoch of a system.
@@ -300,6 +324,9 @@ pub struct EpochRow {
     /// Whether no document of the epoch says when it was made.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub time_unknown: bool,
+    /// `log` if it is a slice of the time that logs cover. It then ends at its `time`, and no collector made it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
     /// Id of the collector.
     pub collector: String,
     /// Whether the recording is whole and every request got all expected answers.

@@ -1,5 +1,6 @@
 //! What verdicts are about.
 
+use nats_hindsight_model::logs::{OF_FILE, OF_MIXED_FILE};
 use schemars::{JsonSchema, Schema};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -123,7 +124,15 @@ impl Subject {
     /// Whether a name only stands in for one that the input does not have.
     #[doc(hidden)]
     pub fn is_stand_in(name: &str) -> bool {
-        ["(unknown)", "(unnamed)"].contains(&name)
+        ["(unknown)", "(unnamed)"].contains(&name) || Self::file_in(name).is_some()
+    }
+
+    /// The words and the file in the name of a server that is known only by its log.
+    #[doc(hidden)]
+    pub fn file_in(name: &str) -> Option<(&'static str, &str)> {
+        [OF_FILE, OF_MIXED_FILE]
+            .into_iter()
+            .find_map(|words| Some((words, name.strip_prefix(words)?)))
     }
 
     /// Whether any server of the system may tell of it.

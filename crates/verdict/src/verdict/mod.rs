@@ -1,6 +1,7 @@
 //! The language of checks: verdicts, reasons, facts, and [`Judging`] to give them.
 
 mod fact;
+mod hearing;
 mod judgement;
 mod judging;
 mod reading;
@@ -10,6 +11,8 @@ mod why;
 
 pub use crate::report::{Claim, Command, Phrase, Unit, Verb};
 pub use fact::{Citation, Fact, entry};
+#[doc(hidden)]
+pub use hearing::{Episode, Heard, Hearing, Quote};
 pub use judgement::{
     Closing, EpochContext, FindingDraft, Judgement, Verdict, millis_between, with_rows,
 };

@@ -2,12 +2,20 @@
 
 use std::collections::BTreeMap;
 
+use jiff::Timestamp;
 use nats_hindsight_model::order::IntoMap as _;
 
 use super::caveat::SERVER_LOST;
 use crate::engine::display::by_ids;
 use crate::registry::Rules;
 use crate::report::{Finding, Subject};
+use crate::words::between;
+
+/// How long after the end of one finding a log may tell the beginning of another that belongs to it.
+const LOGGED_APART_MS: i64 = 5_000;
+
+/// The longest time until the routes to a hung server close, with the default pings.
+const STALE_MS: i64 = 120_000;
 
 /// Positions of findings, by check and subject. Claims know accounts by their ids, and findings show their names.
 type Places<'a> = BTreeMap<(&'a str, Subject), Vec<usize>>;
@@ -31,7 +39,10 @@ pub(super) fn link(findings: &mut [Finding]) {
             let own = |code: &&str| find(code, &finding.subject);
             let mut told = told_by.get(finding.code).copied().unwrap_or_default().iter();
             // The milder finding may outlast the severe one, and then it has to be seen.
-            let outlasts = |at: &usize| findings[*at].last_seen.epoch >= finding.last_seen.epoch;
+            let outlasts = |at: &usize| {
+                findings[*at].last_seen.epoch >= finding.last_seen.epoch
+                    || (finding.momentary && finding.last_seen.at.is_some())
+            };
             let mut same = finding.claim.told_by().iter().filter_map(own);
             (causes(finding, earlier), told.find_map(own).or_else(|| same.find(outlasts)))
         })
@@ -78,11 +89,19 @@ fn at_that_time(
     let candidates = places.get(&(of.0, by_ids(of.1)))?.iter().map(|at| (*at, &findings[*at]));
     let overlapping =
         candidates.filter(|(_, other)| other.id != finding.id && overlap(finding, other));
-    overlapping.max_by_key(|(_, other)| other.opened.moment.epoch).map(|(at, _)| at)
+    overlapping
+        .max_by_key(|(_, other)| (other.opened.moment.epoch, &other.opened.moment.at))
+        .map(|(at, _)| at)
 }
 
 /// Whether a supposed cause was still good when its effect had begun.
 fn is_later(cause: &Finding, effect: &Finding) -> bool {
+    if let Some((cause, effect)) =
+        cause.opened.moment.at.as_ref().zip(effect.opened.moment.at.as_ref())
+    {
+        // Peers log a hang only when their routes go stale.
+        return between(effect, cause).is_some_and(|ms| ms > STALE_MS);
+    }
     cause.opened.last_good.as_ref().is_some_and(|good| good.epoch >= effect.opened.moment.epoch)
 }
 
@@ -99,8 +118,23 @@ pub(super) fn offline_servers(finding: &Finding) -> impl Iterator<Item = &Subjec
 
 /// Whether the brackets of two findings overlap.
 fn overlap(a: &Finding, b: &Finding) -> bool {
+    if a.last_seen.at.is_some() || b.last_seen.at.is_some() {
+        let (one, other) = (span(a), span(b));
+        return a.clock == b.clock && one.0 <= other.1 && other.0 <= one.1;
+    }
     let (a, b) = (bracket(a), bracket(b));
     a.0 <= b.1 && b.0 <= a.1
+}
+
+/// The same in milliseconds, beside a finding of a log, which may lie between two epochs. An effect is often logged
+/// a little before its cause, and a little after its end.
+fn span(finding: &Finding) -> (i64, i64) {
+    let millis = |time: &str| time.parse().map_or(0, Timestamp::as_millisecond);
+    let good = finding.opened.last_good.as_ref().map(|good| good.time.as_str());
+    let from = finding.opened.moment.at.as_deref().or(good).map_or(i64::MIN, millis);
+    let seen = finding.last_seen.at.as_deref().filter(|_| finding.momentary);
+    let to = finding.closed.as_ref().map(|closed| closed.moment.when()).or(seen);
+    (from, to.map_or(i64::MAX, |to| millis(to) + LOGGED_APART_MS))
 }
 
 /// The earliest epoch in which a finding may have begun, and the last one in which it may have

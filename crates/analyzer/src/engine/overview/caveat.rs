@@ -26,6 +26,7 @@ pub(crate) struct Caveat {
     /// The last epoch that the report covers.
     last: usize,
     unread: Unread,
+    has_only_logs: bool,
     /// The streams and consumers that were judged, if no server was.
     pub(super) judged: Vec<Subject>,
 }
@@ -37,7 +38,7 @@ impl Caveat {
             report.epochs.iter().zip(presences.iter().map(Arc::as_ref)).take(last + 1).collect();
         let mut presence = at_end(&epochs).cloned().unwrap_or_default();
         presence.absent.retain(|server| !is_explained(server, report));
-        Self { presence, last, ..Self::default() }
+        Self { presence, last, has_only_logs: report.has_only_logs(), ..Self::default() }
     }
 
     /// The same, with what the files hold besides the epochs, and the subjects that stand in for servers.
@@ -93,6 +94,7 @@ impl Caveat {
         }
         all.extend(self.checked());
         all.extend(lacks.iter().filter_map(|lack| self.lacking(lack)));
+        all.extend(self.has_only_logs.then(|| "Only logs were checked".into()));
         all.splice(0..0, self.unread.troubles());
         all.extend(self.unread.files());
         all.iter().fold(Sentence::default(), |text, next| joined(text, &next.clone().text(".")))
@@ -118,7 +120,7 @@ impl Caveat {
             let says =
                 "send the files that could not be read again; `hindsight inspect` lists them";
             (says.into(), Invocation::default())
-        } else if self.presence.is_full() {
+        } else if self.presence.is_full() && !self.has_only_logs {
             return None;
         } else {
             (

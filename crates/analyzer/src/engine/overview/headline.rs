@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::caveat::{Caveat, joined};
 use super::events::{are_mild, is_advice};
 use super::told::{Told, lasts};
-use super::{not_seen, since, totals};
+use super::{logs, not_seen, since, totals};
 use crate::report::{
     Certainty, Finding, Headline, Sentence, Severity, Story, Subject, SystemReport,
 };
@@ -23,7 +23,7 @@ pub(super) fn headline(
 ) -> Headline {
     let lead = events.first().filter(|event| !event.is_advice);
     let is_judged = report.checks.iter().any(|check| check.ok + check.finding > 0);
-    let has_nothing = !is_judged && report.unproven.is_empty();
+    let has_nothing = !is_judged && report.unproven.is_empty() && !report.has_only_logs();
     let nothing = Sentence::from(if has_nothing { "Nothing could be checked." } else { "" });
     let is_urgent = lead.is_some_and(|lead| lead.open && lead.severity > Severity::Info);
     // What is only suspected need not qualify what is proven and urgent.
@@ -109,6 +109,9 @@ fn all_clear(report: &SystemReport) -> Sentence {
 
 /// What was checked, if that was only streams and consumers.
 fn without_findings(report: &SystemReport, of_input: &Caveat) -> Sentence {
+    if report.has_only_logs() && report.findings.is_empty() {
+        return logs::without_findings(report);
+    }
     if of_input.judged.is_empty() || !report.findings.is_empty() || !report.unproven.is_empty() {
         return Sentence::default();
     }
@@ -175,7 +178,7 @@ fn also(events: &[Told<'_>], report: &SystemReport, of_input: &Caveat, is_clear:
         return if lead.severity > Severity::Info { calm } else { suggestions(events) };
     }
     let next = others.remove(open.unwrap_or(0));
-    let seen = next.findings().map(|finding| finding.last_seen.time.as_str()).max();
+    let seen = next.findings().map(|finding| finding.last_seen.when()).max();
     let label = match open {
         None => "Also, ".to_owned(),
         Some(_) if next.findings().any(lasts) => "Still open: ".to_owned(),

@@ -6,7 +6,7 @@
 //! | `causes`, `events`, `rows` | link findings to their causes, and group them into events |
 //! | `told`, `since` | make the clauses and the times of an event |
 //! | `story`, `plan`, `good` | tell the worst event with its steps, or what looks good |
-//! | `headline`, `caveat`, `unread`, `not_seen`, `range`, `totals` | say what to know first, and what the input lacks |
+//! | `headline`, `caveat`, `unread`, `not_seen`, `logs`, `range`, `totals` | say what to know first, and what the input lacks |
 
 mod causes;
 mod caveat;
@@ -14,6 +14,7 @@ mod events;
 mod good;
 mod headline;
 mod histories;
+mod logs;
 mod names;
 mod not_seen;
 mod plan;

@@ -67,6 +67,13 @@ impl Names {
         let kind = match subjects {
             [] => return Sentence::default(),
             [Subject::MetaGroup { domain }] if domain.is_empty() => return "the meta group".into(),
+            [Subject::Server { .. }, ..] if let Some(named) = by_files(subjects) => return named,
+            [Subject::Gateway { remote, .. }] if Subject::is_stand_in(remote) => {
+                return "a gateway".into();
+            }
+            [Subject::LeafNode { leaf }] if Subject::is_stand_in(leaf) => {
+                return "the leaf node".into();
+            }
             [only @ (Subject::Server { .. } | Subject::Cluster { .. })]
                 if Subject::is_stand_in(only.short_name()) =>
             {
@@ -125,6 +132,17 @@ impl Names {
         });
         if named.is_empty() { named } else { named.text(")") }
     }
+}
+
+/// `the servers of a.log and b.log`, if all are known only by their logs.
+fn by_files(subjects: &[&Subject]) -> Option<Sentence> {
+    let all: Option<Vec<_>> =
+        subjects.iter().map(|subject| Subject::file_in(subject.short_name())).collect();
+    let (words, files): (Vec<&str>, Vec<&str>) = all?.into_iter().unzip();
+    Some(
+        Sentence::from(if files.len() > 1 { "the servers of " } else { words.first()? })
+            .names(&files, NAMES),
+    )
 }
 
 /// The place of a subject in a list: the greater whole comes first.

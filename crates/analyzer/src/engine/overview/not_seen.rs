@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::names::Names;
-use super::totals;
+use super::{logs, totals};
 use crate::report::{BlindSpot, Pause, Sentence, Subject, SystemReport};
 use crate::verdict::{Reason, Why};
 use crate::words::{count, duration_ms, is_unknown, second_beside};
@@ -18,7 +18,11 @@ const UNASKED: usize = 10;
 pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence> {
     let mut all = Vec::new();
     all.extend(totals::selection(report).map(|checks| format!("only {checks} ran").into()));
-    if report.epochs.len() == 1 {
+    all.extend(logs::not_seen(report));
+    if report.has_only_logs() {
+        return all;
+    }
+    if report.epochs.len() == 1 && report.logs.is_empty() {
         all.push("the input shows one moment, so restarts and growth cannot be seen".into());
     }
     let silent = servers(report, Why::SILENT, " did not answer");

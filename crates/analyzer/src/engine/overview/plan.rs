@@ -74,7 +74,10 @@ fn first_steps(event: &Told<'_>, report: &SystemReport) -> Vec<Step> {
     if !causes.is_empty() {
         return causes;
     }
-    let is_unseen = |finding: &Finding| finding.closed.is_none() && !finding.is_current();
+    let is_unseen = |finding: &Finding| {
+        let is_logged_event = finding.momentary && finding.last_seen.at.is_some();
+        finding.closed.is_none() && !finding.is_current() && !is_logged_event
+    };
     let unseen: Vec<&Finding> = event.findings().filter(|finding| is_unseen(finding)).collect();
     let left =
         lasting(&event.effects).into_iter().next().or_else(|| look_again(event, &unseen, report));

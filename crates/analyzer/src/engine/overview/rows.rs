@@ -7,7 +7,7 @@ use nats_hindsight_model::order::Order as _;
 
 use super::names::{Names, rank};
 use super::says::{sentence, together};
-use crate::report::{Finding, Line, Mark, Sentence, Severity, Subject, VerdictRun};
+use crate::report::{Finding, Line, Mark, Sentence, Severity, VerdictRun};
 
 /// The findings of one check about one subject, in the order in which they began.
 pub(super) struct Series<'a>(pub(super) Vec<&'a Finding>);
@@ -17,12 +17,20 @@ pub(super) type Alike<'a> =
     (&'a str, String, Severity, Vec<(usize, Option<usize>)>, &'a [VerdictRun]);
 
 pub(super) fn series(findings: &[Finding]) -> Vec<Series<'_>> {
-    let mut all: BTreeMap<(&str, &Subject), Vec<&Finding>> = BTreeMap::new();
+    let mut all: BTreeMap<_, Vec<&Finding>> = BTreeMap::new();
     for finding in findings.iter().filter(|finding| finding.told_by.is_none()) {
-        all.entry((finding.code, &finding.subject)).or_default().push(finding);
+        // A log may show a crash and later a clean restart of one server, and the last must not stand for both.
+        let kind = finding
+            .last_seen
+            .at
+            .as_ref()
+            .map(|_| (finding.details["kind"].as_str(), finding.worst_severity));
+        all.entry((finding.code, &finding.subject, kind)).or_default().push(finding);
     }
     let in_order = |mut findings: Vec<_>| {
-        findings.order_by_key(|finding: &&Finding| finding.opened.moment.epoch);
+        findings.order_by_key(|finding: &&Finding| {
+            (finding.opened.moment.epoch, finding.opened.moment.at.clone())
+        });
         Series(findings)
     };
     all.into_values().map(in_order).collect()
@@ -152,7 +160,8 @@ impl<'a> Row<'a> {
     pub(super) fn line(&self, names: &Names) -> Line {
         let findings: Vec<&Finding> = self.series.iter().map(|series| series.last()).collect();
         let last = || self.histories.iter().map(|series| series.last());
-        let first = last().min_by_key(|finding| finding.opened.moment.epoch);
+        let first =
+            last().min_by_key(|finding| (finding.opened.moment.epoch, &finding.opened.moment.at));
         let since = &first.unwrap_or_else(|| self.last()).opened;
         let until = last().filter_map(|finding| finding.closed.as_ref()).map(|end| &end.moment);
         let last_seen = last().map(|finding| &finding.last_seen).max_by_key(|moment| moment.epoch);
@@ -170,7 +179,7 @@ impl<'a> Row<'a> {
             times: if self.histories.iter().all(|one| one.0.len() == times) { times } else { 1 },
             since: since.moment.clone(),
             last_good: since.last_good.clone(),
-            until: until.max_by_key(|moment| moment.epoch).cloned(),
+            until: until.max_by_key(|moment| (moment.epoch, &moment.at)).cloned(),
             marks: marks.reduce(|a, b| worst(&a, &b)).unwrap_or_default(),
         }
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::names::Names;
 use super::steps;
+use crate::engine::logs::LOG;
 use crate::report::{Evidence, Finding, Piece, Sentence, Subject};
 use crate::verdict::Claim;
 
@@ -14,6 +15,9 @@ const SOURCES: usize = 3;
 pub(super) fn complete(finding: &mut Finding, names: &Names, end: &str) {
     let subject = names.of(&[&finding.subject]);
     finding.says = sentence(&finding.claim, &subject, false, finding.closed.is_some());
+    if finding.summary.is_empty() {
+        finding.summary = finding.says.to_string();
+    }
     steps::complete(finding, &subject, end);
     finding.sure = finding.claim.certainty(finding.evidence.len());
     if !finding.claim.says_how_sure() && !finding.evidence.is_empty() {
@@ -27,8 +31,11 @@ pub(super) fn complete(finding: &mut Finding, names: &Names, end: &str) {
 
 /// The replies that facts are from: `varz and jsz of a1 and a3`.
 pub(super) fn sources<'a>(facts: impl Iterator<Item = &'a Evidence>) -> Sentence {
+    let named = |endpoint: &str| {
+        if endpoint == LOG { "the log".to_owned() } else { endpoint.to_lowercase() }
+    };
     let (endpoints, sources): (BTreeSet<String>, BTreeSet<&str>) =
-        facts.map(|fact| (fact.endpoint.to_lowercase(), fact.source.as_str())).unzip();
+        facts.map(|fact| (named(&fact.endpoint), fact.source.as_str())).unzip();
     let endpoints: Vec<String> = endpoints.into_iter().collect();
     let is_name = |source: &&str| !source.is_empty() && !Subject::is_stand_in(source);
     let sources: Vec<&str> = sources.into_iter().filter(is_name).collect();

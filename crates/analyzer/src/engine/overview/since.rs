@@ -6,7 +6,7 @@ use super::caveat::joined;
 use super::names::Names;
 use super::says::subjects;
 use super::told::{Told, lasts};
-use crate::report::{Finding, Sentence, Subject};
+use crate::report::{Finding, Moment, Sentence, Subject};
 use crate::words::{is_unknown, second_beside};
 
 /// Most times that are named; further findings are counted.
@@ -14,14 +14,13 @@ const TIMES: usize = 2;
 
 /// When an event began and ended. `end` is the time of the last epoch.
 pub(super) fn since(event: &Told<'_>, end: &str) -> Sentence {
-    if is_unknown(end) {
+    if event.origin().iter().all(|finding| is_unknown(finding.opened.moment.when())) {
         return "unknown: the input does not say when it was made".into();
     }
     let began = began(&event.origin(), event.names, end);
     match End::of(event, end) {
-        End { lasts: lasting, .. } if !lasting.is_empty() => {
-            began.text(&format!("; still so at the end, {}", second_beside(end, end)))
-        }
+        End { lasts: lasting, .. } if !lasting.is_empty() => began
+            .text(&format!("; still so at the end, {}", second_beside(latest(&lasting, end), end))),
         End { unseen, .. } if !unseen.is_empty() => began.text("; ").text(&last_seen(&unseen, end)),
         End { over, .. } if !over.is_empty() => began.text("; ").text(&over_by(&over, end)),
         _ => began,
@@ -31,11 +30,15 @@ pub(super) fn since(event: &Told<'_>, end: &str) -> Sentence {
 /// The times between which findings began, each with its subjects if they differ.
 pub(super) fn began(findings: &[&Finding], names: &Names, end: &str) -> Sentence {
     let mut findings = findings.to_vec();
-    findings.sort_by_key(|finding| finding.opened.moment.epoch);
+    findings.sort_by_key(|finding| (finding.opened.moment.epoch, &finding.opened.moment.at));
     let mut brackets: Vec<(String, Vec<&Subject>)> = Vec::new();
     for finding in findings {
-        let first = second_beside(&finding.began_by().time, end);
+        let first = second_beside(finding.began_by().when(), end);
         let bracket = match &finding.opened.last_good {
+            _ if let Some(server) = &finding.clock => {
+                format!("at {first} by the clock of {server}")
+            }
+            _ if finding.opened.moment.at.is_some() => format!("at {first}"),
             Some(good) => format!("between {} and {first}", second_beside(&good.time, end)),
             None => format!("at or before {first}"),
         };
@@ -76,9 +79,14 @@ pub(super) fn at_end(event: &Told<'_>, end: &str) -> Sentence {
             .text(&words),
         _ => Sentence::from("It ").text(&words),
     };
-    let now = second_beside(end, end);
+    let now = second_beside(latest(&lasting, end), end);
+    let input = if lasting.iter().any(|finding| finding.last_seen.at.is_some()) {
+        "log"
+    } else {
+        "recording"
+    };
     let parts = [
-        part(&lasting, format!("was ongoing at {now}, the end of the recording.")),
+        part(&lasting, format!("was ongoing at {now}, the end of the {input}.")),
         part(&over, format!("was {}.", over_by(&over, end))),
         part(&unseen, format!("was {}, and may not be over.", last_seen(&unseen, end))),
     ];
@@ -96,10 +104,13 @@ impl<'a> End<'a> {
     fn of(event: &Told<'a>, end: &str) -> Self {
         // With a single epoch there is no later time at which it could still be so.
         let is_single = |finding: &Finding| {
-            finding.opened.last_good.is_none() && finding.opened.moment.time == end
+            finding.opened.last_good.is_none()
+                && finding.opened.moment.when() == end
+                && finding.closed.is_none()
         };
-        let timed =
-            event.findings().filter(|it| !it.momentary && !is_single(it) && !is_unknown(end));
+        let timed = event
+            .findings()
+            .filter(|it| !it.momentary && !is_single(it) && !is_unknown(it.last_seen.when()));
         let (open, mut over): (Vec<_>, Vec<_>) =
             timed.partition(|finding| finding.closed.is_none());
         let still: BTreeSet<&Subject> = open.iter().map(|it| &it.subject).collect();
@@ -114,11 +125,15 @@ impl<'a> End<'a> {
 
 fn over_by(findings: &[&Finding], end: &str) -> String {
     let ends = findings.iter().filter_map(|finding| finding.closed.as_ref());
-    let last = ends.map(|closed| closed.moment.time.as_str()).max().unwrap_or(end);
-    format!("over by {}", second_beside(last, end))
+    let last = ends.map(|closed| &closed.moment).max_by_key(|moment| moment.when());
+    let word = if last.is_some_and(|last| last.at.is_some()) { "at" } else { "by" };
+    format!("over {word} {}", second_beside(last.map_or(end, Moment::when), end))
+}
+
+fn latest<'a>(findings: &[&'a Finding], end: &'a str) -> &'a str {
+    findings.iter().map(|finding| finding.last_seen.when()).max().unwrap_or(end)
 }
 
 fn last_seen(findings: &[&Finding], end: &str) -> String {
-    let last = findings.iter().map(|finding| finding.last_seen.time.as_str()).max().unwrap_or(end);
-    format!("last seen at {}", second_beside(last, end))
+    format!("last seen at {}", second_beside(latest(findings, end), end))
 }

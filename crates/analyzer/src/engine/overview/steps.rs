@@ -1,7 +1,7 @@
 //! The steps of a finding with their commands. Once it is over, the step is to find its cause.
 
 use crate::report::{Advice, Command, Finding, Invocation, Sentence, Severity, Subject};
-use crate::words::{is_unknown, second_beside};
+use crate::words::{is_unknown, known, second_beside};
 
 /// `named` names its subject, and `end` is the time of the last epoch.
 pub(super) fn complete(finding: &mut Finding, named: &Sentence, end: &str) {
@@ -32,6 +32,13 @@ pub(super) fn of(finding: &Finding, named: &Sentence, when: &str) -> Vec<Sentenc
 
 /// The time in which findings began, to end a sentence with.
 pub(super) fn when(findings: &[&Finding], end: &str) -> String {
+    let exact: Option<Vec<&str>> =
+        findings.iter().map(|it| it.opened.moment.at.as_deref()).collect();
+    if let Some(first) = exact.and_then(|all| all.into_iter().min()) {
+        return known(first)
+            .map(|first| format!(" at {}", second_beside(first, end)))
+            .unwrap_or_default();
+    }
     let first = findings.iter().map(|it| it.began_by().time.as_str()).max().unwrap_or(end);
     let to = second_beside(first, end);
     let goods = findings.iter().map(|finding| finding.opened.last_good.as_ref());

@@ -6,7 +6,7 @@ use super::events::are_mild;
 use super::says::sources;
 use super::told::{Clause, Told};
 use super::{good, headline, plan, since};
-use crate::report::{Sentence, Severity, Story, SystemReport};
+use crate::report::{Finding, Sentence, Severity, Story, SystemReport};
 use crate::words::{count, is_unknown};
 
 /// Most causes, and most effects, that get a sentence.
@@ -45,10 +45,14 @@ pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
 }
 
 fn began(lead: &Told<'_>, report: &SystemReport) -> Sentence {
-    if report.epochs.len() == 1 || is_unknown(report.end()) {
+    let origin = lead.origin();
+    let is_timed = |finding: &&Finding| match &finding.opened.moment.at {
+        Some(at) => !is_unknown(at),
+        None => report.epochs.len() > 1 && !is_unknown(report.end()),
+    };
+    if !origin.iter().any(is_timed) {
         return Sentence::default();
     }
-    let origin = lead.origin();
     let verb = if origin.iter().all(|finding| finding.momentary) { "happened" } else { "began" };
     let earlier = origin.iter().map(|finding| finding.flaps).max().unwrap_or(0);
     let when = since::began(&origin, lead.names, report.end());

@@ -7,6 +7,9 @@ use crate::words::count;
 const IDLE: usize = 3;
 
 pub(super) fn looked_at(report: &SystemReport, assets: &[Subject]) -> Sentence {
+    if report.has_only_logs() {
+        return count(report.logs.len(), "log", "logs").into();
+    }
     let of_kind = |kind: &str| {
         let number = assets.iter().filter(|subject| subject.kind() == kind).count();
         (number > 0).then(|| count(number, kind, &format!("{kind}s")))
@@ -39,6 +42,9 @@ pub(super) fn judged(report: &SystemReport) -> Sentence {
         report.checks.iter().filter(|check| check.subjects == 0).map(|check| check.code).collect();
     match idle.as_slice() {
         [] => text.into(),
+        others if report.has_only_logs() => {
+            format!("{text}. The logs decide nothing for {} checks", others.len()).into()
+        }
         few if few.len() <= IDLE => {
             format!("{text}. {} had nothing to check", few.join(", ")).into()
         }

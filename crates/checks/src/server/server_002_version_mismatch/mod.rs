@@ -17,6 +17,7 @@ use smol_str::SmolStr;
 use self::history::History;
 use crate::check::{Check, Follow, Scan};
 use crate::disagreement::majority;
+use crate::logged;
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::subjects::{self, hidden_members, no_server_answered, own_seat, server};
@@ -32,11 +33,11 @@ pub(super) static CHECK: Check = Check {
     required: &[SERVER_ENDPOINTS, &[Endpoint::ROUTEZ, Endpoint::VARZ]],
     enriching: &[],
     thresholds: &[&RECENT, &OVERDUE_AFTER],
-    scan: Scan::follow::<VersionMismatch>(),
+    scan: Scan::follow::<VersionMismatch>().and_logs(logged::versions::mismatch),
     page: include_str!("page.md"),
 };
 
-static RECENT: Threshold = Threshold::seconds(
+pub(crate) static RECENT: Threshold = Threshold::seconds(
     "recent",
     3600,
     "a version change within this time counts as a rollout in progress",

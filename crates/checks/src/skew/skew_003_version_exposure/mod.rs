@@ -18,6 +18,7 @@ use smol_str::SmolStr;
 use self::details::{CLUSTER, SERVICE, Terms, draft};
 use self::ledger::{Ledger, Member, Reading, versions};
 use crate::check::{Check, Follow, Kind, Scan};
+use crate::logged;
 use crate::report::{Severity, Subject};
 use crate::services::{ServiceView, reason, services, views};
 use crate::subjects::{self, hidden_members, no_server_answered, report_problems, server};
@@ -38,7 +39,7 @@ pub(super) static CHECK: Check = Check {
     required: &[SERVER_ENDPOINTS, MEMBERSHIP, VERBS],
     enriching: &[Endpoint::VARZ, Endpoint::SRV_STATS],
     thresholds: &[],
-    scan: Scan::follow::<VersionExposure>(),
+    scan: Scan::follow::<VersionExposure>().and_logs(logged::versions::exposure),
     page: include_str!("page.md"),
 };
 

@@ -57,6 +57,12 @@ pub(super) fn time<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Erro
     time.ok_or_else(|| D::Error::custom("a time is not in RFC 3339"))
 }
 
+/// The same for a time that may be null.
+pub(super) fn exact_time<'de, D: Deserializer<'de>>(from: D) -> Result<Option<String>, D::Error> {
+    let text = Option::<String>::deserialize(from)?;
+    text.map(|text| time(serde::de::value::StringDeserializer::new(text))).transpose()
+}
+
 /// A figure, unless it has a unit or a kind that a later version added. Outputs do without figures.
 pub(super) fn figure<'de, D, T>(from: D) -> Result<Option<T>, D::Error>
 where

@@ -1,0 +1,19 @@
+//! `HINT_018`: a server could not start, or could not reload its configuration.
+
+use crate::check::{Check, Scan};
+use crate::logged::startup;
+use crate::report::Severity;
+
+pub(super) static CHECK: Check = Check {
+    code: "HINT_018",
+    slug: "start-refused",
+    title: "a server could not start or reload its configuration",
+    severity: Severity::Critical,
+    category: "Health",
+    subject: "server",
+    required: &[],
+    enriching: &[],
+    thresholds: &[],
+    scan: Scan::only_logs(startup::refused),
+    page: include_str!("hint_018_start_refused.md"),
+};

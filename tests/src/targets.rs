@@ -162,6 +162,19 @@ pub fn pasted(bytes: &[u8]) {
     }
 }
 
+/// Any text as a server log. Each line that the reader finds exists and is within its limit, and [`file`] holds.
+///
+/// # Panics
+/// If anything between the bytes and the report has a defect.
+pub fn log(bytes: &[u8]) {
+    use nats_hindsight_bundle::log::{MAX_LINE, order, read};
+    let lines = bytes.split(|byte| *byte == b'\n').count() as u64;
+    read(&mut &*bytes, order(bytes), limits().max_text, &mut |line| {
+        assert!((1..=lines).contains(&line.number) && line.message.len() <= MAX_LINE, "{line:?}");
+    });
+    file(bytes);
+}
+
 /// A whole file. Bytes that are text are lines: they are first packed into frames with valid
 /// checksums, so that the code after the checksums is tested, too.
 ///
@@ -193,6 +206,9 @@ fn report(intake: &Intake, threads: usize) -> String {
     let failed: Vec<&VerdictRow> =
         log.iter().filter(|row| row.reason == Some("check_failed")).collect();
     assert!(failed.is_empty(), "{failed:#?}");
+    // A rule on logs gives no verdicts. If it fails, its check has an unknown that no epoch accounts for.
+    let mut of_logs = report.systems.iter().filter(|system| system.has_only_logs());
+    assert!(of_logs.all(|system| system.checks.iter().all(|totals| totals.unknown == 0)));
     let mut all = json::render(&report);
     let _ = write!(all, "{}{log:?}", text::render(&report, false));
     all

@@ -22,7 +22,7 @@ pub(crate) fn facts(log: &LogRow) -> Vec<(&'static str, String)> {
     ];
     let kinds: Vec<String> = log.kinds.iter().map(kind).collect();
     let unknown = (log.unknown > 0).then(|| format!("{} of no known kind", log.unknown));
-    facts.push(("trouble", kinds.into_iter().chain(unknown).collect::<Vec<_>>().join(", ")));
+    facts.push(("notable", kinds.into_iter().chain(unknown).collect::<Vec<_>>().join(", ")));
     facts.retain(|(_, text)| !text.is_empty());
     facts
 }
@@ -60,7 +60,9 @@ fn time(log: &LogRow) -> String {
     let (sign, minutes) =
         (if log.offset_minutes < 0 { '-' } else { '+' }, log.offset_minutes.unsigned_abs());
     let offset = format!("{sign}{:02}:{:02}", minutes / 60, minutes % 60);
-    let own = if log.clock.is_some() {
+    let own = if log.clock.is_some() && minutes == 0 {
+        "its own clock agrees".to_owned()
+    } else if log.clock.is_some() {
         format!("its own clock differs by {offset}")
     } else {
         format!("written in UTC{offset}")

@@ -1,12 +1,13 @@
 //! A healthy system at work, recorded for long: whatever a check finds in it above info is a false alarm.
 
+use std::collections::{BTreeMap, VecDeque};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use serde_json::json;
 
-use crate::client::Client;
+use crate::client::{Client, Door};
 use crate::error::{KitError, Result};
 use crate::process::{Process, live_for};
 use crate::servers::V2_14;
@@ -37,7 +38,17 @@ const SCALED: u64 = 300;
 /// Rounds after which a client comes and leaves again.
 const VISIT: u64 = 60;
 
-/// Runs three servers with streams and services under changing load, and records them into a folder.
+/// Rounds after which the batch job runs again, and how many of them it takes.
+const BATCH: (u64, u64) = (420, 30);
+
+/// Watchers of the bucket that are connected at any time.
+const WATCHERS: usize = 8;
+
+/// Messages of the work queue that are always unprocessed.
+const BACKLOG: usize = 300;
+
+/// Runs three servers with streams, watchers and services under changing load, and records them into a folder. The
+/// consumer `batch` of `EVENTS` has a client only now and then.
 pub fn record_busy(plan: BusyPlan, hindsight: &Path, folder: &Path) -> Result<()> {
     let names = ["a1", "a2", "a3"];
     let epochs = u32::try_from(plan.epochs).unwrap_or(u32::MAX);
@@ -48,6 +59,7 @@ pub fn record_busy(plan: BusyPlan, hindsight: &Path, folder: &Path) -> Result<()
     let mut client = system.client("a1", "APP")?;
     create_streams(&mut client)?;
     let mut collector = collect(&system, plan, hindsight, folder)?;
+    let (mut watchers, mut batch) = (VecDeque::new(), None);
     for round in 1.. {
         if let Some(status) = collector.exited() {
             let output = format!("it ended with {status}");
@@ -56,7 +68,17 @@ pub fn record_busy(plan: BusyPlan, hindsight: &Path, folder: &Path) -> Result<()
         }
         let requests = usize::try_from(busy(round) / 20).unwrap_or(0) + 1;
         orders.send(&system, "a2", "{}", requests)?;
-        billing.send(&system, "a3", "{}", 1)?;
+        orders.send(&system, "a2", "fail", requests / 4)?;
+        billing.send(&system, "a3", if round % 7 == 0 { "fail" } else { "{}" }, 1)?;
+        if watchers.len() < WATCHERS || round % VISIT == 0 {
+            watchers.push_back(watch(&system, round)?);
+            watchers.drain(..watchers.len().saturating_sub(WATCHERS)).for_each(|it| it.close());
+        }
+        if round % BATCH.0 == 1 {
+            batch = Some(run_batch(&system)?);
+        } else if let Some(job) = batch.take_if(|_| round % BATCH.0 > BATCH.1) {
+            job.close();
+        }
         work(&mut client, round)?;
         match round % (2 * SCALED) {
             0 => orders.stop(1)?,
@@ -77,10 +99,10 @@ fn busy(round: u64) -> u64 {
     1 + hour.min(DAY - hour) * 200 / DAY
 }
 
-/// A ring buffer that is full all its life, a work queue, and a bucket of settings.
+/// A ring buffer that soon is full, a work queue, and a bucket of settings.
 fn create_streams(client: &mut Client) -> Result<()> {
     let streams = [
-        json!({ "name": "EVENTS", "subjects": ["events.>"], "num_replicas": 3, "max_msgs": 500 }),
+        json!({ "name": "EVENTS", "subjects": ["events.>"], "num_replicas": 3, "max_msgs": 50_000 }),
         json!({
             "name": "WORK", "subjects": ["work.>"], "num_replicas": 3, "retention": "workqueue",
             "max_msgs": 100_000, "discard": "new"
@@ -94,8 +116,36 @@ fn create_streams(client: &mut Client) -> Result<()> {
     streams.iter().try_for_each(|config| client.add_stream(config).map(drop))?;
     let consumer = json!({ "durable_name": "workers", "ack_policy": "explicit" });
     client.add_consumer("WORK", &consumer)?;
+    client.flood("work.parcel", "carry it", BACKLOG)?;
+    client.add_consumer("EVENTS", &json!({ "durable_name": "batch", "ack_policy": "none" }))?;
     let reader = json!({ "durable_name": "reader", "ack_policy": "explicit" });
     client.add_consumer("EVENTS", &reader).map(drop)
+}
+
+/// A client that watches the bucket, as client libraries do: with an ephemeral push consumer.
+fn watch(system: &System, number: u64) -> Result<Door> {
+    let (mut client, inbox) = (system.client("a2", "APP")?, format!("watch.{number}"));
+    client.subscribe(&inbox)?;
+    let config = json!({
+        "deliver_subject": inbox, "deliver_policy": "last_per_subject", "filter_subject": "$KV.settings.>",
+        "ack_policy": "none", "max_deliver": 1, "mem_storage": true, "num_replicas": 1
+    });
+    let request = json!({ "stream_name": "KV_settings", "config": config });
+    client.jetstream("CONSUMER.CREATE.KV_settings", &request)?;
+    keep_reading(client)
+}
+
+/// A job that takes all that has gathered, and waits for more until it is closed.
+fn run_batch(system: &System) -> Result<Door> {
+    let mut client = system.client("a3", "APP")?;
+    client.ask("$JS.API.CONSUMER.MSG.NEXT.EVENTS.batch", r#"{"batch":1000000}"#)?;
+    keep_reading(client)
+}
+
+fn keep_reading(client: Client) -> Result<Door> {
+    let door = client.door()?;
+    std::thread::spawn(move || client.answer_until_closed(&BTreeMap::new()));
+    Ok(door)
 }
 
 /// Publishes as much as the time of day asks for, and gets all of the work done.

@@ -2,7 +2,7 @@
 
 use std::fs::{self, File};
 use std::os::unix::process::CommandExt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
@@ -367,6 +367,22 @@ impl System {
         let path = self.servers[self.index(server)?].folder.join(file);
         fs::metadata(&path).map_err(io_at("cannot find", &path))?;
         fs::write(&path, "{").map_err(io_at("cannot write", &path))
+    }
+
+    /// Copies the log of each server that ever ran into a folder, and returns the names of the files.
+    pub fn save_logs(&self, folder: &Path) -> Result<Vec<String>> {
+        let mut names = Vec::new();
+        for (server, plan) in self.servers.iter().zip(&self.plan.servers) {
+            let (log, name) = (server.folder.join("server.log"), format!("{}.log", plan.name));
+            if log.exists() {
+                // Names of servers may have slashes.
+                let name =
+                    name.replace(|c: char| !c.is_ascii_alphanumeric() && !".-".contains(c), "_");
+                fs::copy(&log, folder.join(&name)).map_err(io_at("cannot copy", &log))?;
+                names.push(name);
+            }
+        }
+        Ok(names)
     }
 
     /// The end of a server's log.

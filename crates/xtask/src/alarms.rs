@@ -10,6 +10,7 @@ use std::time::Duration;
 use clap::Args;
 use nats_hindsight_analyzer::engine::{Options, analyze};
 use nats_hindsight_analyzer::report::{Finding, Severity};
+use nats_hindsight_analyzer::settings::Pattern;
 use nats_hindsight_model::intake::{Source, open};
 use nats_hindsight_snapshot::format::Limits;
 use nats_hindsight_testkit::{BusyPlan, catch_interrupts, hindsight, record_busy, workspace_root};
@@ -93,7 +94,10 @@ fn findings(folder: &Path) -> Result<Vec<Finding>, Box<dyn std::error::Error>> {
     let intake = open(&[Source::Path(folder.to_owned())], &Limits::default(), &|_, _| {
         ControlFlow::Continue(())
     })?;
-    let report = analyze(&intake, &Options::default(), &|_, _| ControlFlow::Continue(()))?;
+    let mut options = Options::default();
+    let (service, reason) = ("EVENTS > batch".to_owned(), "the batch job of --busy".to_owned());
+    options.settings.exceptions.may_be_zero.push(Pattern { account: None, service, reason });
+    let report = analyze(&intake, &options, &|_, _| ControlFlow::Continue(()))?;
     Ok(report.systems.into_iter().flat_map(|system| system.findings).collect())
 }
 

@@ -5,6 +5,7 @@ mod bench;
 mod demo;
 mod docs;
 mod load;
+mod log_page;
 mod mutants;
 mod new_check;
 mod picture;

@@ -14,13 +14,14 @@ use crate::recording::scenarios;
 const LARGEST: usize = 24 << 10;
 
 /// The seeds of every target, by its name.
-pub fn all() -> [(&'static str, Vec<Vec<u8>>); 6] {
+pub fn all() -> [(&'static str, Vec<Vec<u8>>); 7] {
     [
         ("frame", frames()),
         ("record", records()),
         ("wire", replies()),
         ("json", replies()),
         ("pasted", tickets()),
+        ("log", logs()),
         ("file", [recordings(), tickets()].concat()),
     ]
 }
@@ -33,6 +34,37 @@ pub fn tickets() -> Vec<Vec<u8>> {
     let pairs = texts.windows(2).map(<[_]>::concat);
     pairs.chain(texts.iter().cloned()).filter(|text| text.len() <= LARGEST).collect()
 }
+
+/// The first and the last lines of each server log, and some of them in each kind of wrapper.
+pub fn logs() -> Vec<Vec<u8>> {
+    let cases = sorted_entries(&fixtures().join("logs")).into_iter().filter(|it| it.is_dir());
+    let files = cases.flat_map(|case| sorted_entries(&case));
+    let mut all = Vec::new();
+    for text in files.filter_map(|file| std::fs::read_to_string(file).ok()) {
+        let lines: Vec<&str> = text.lines().collect();
+        let (head, rest) = lines.split_at(lines.len().min(30));
+        let lines = head.iter().chain(&rest[rest.len().saturating_sub(30)..]);
+        let (first, form) = WRAPPERS[all.len() % WRAPPERS.len()];
+        let wrapped = lines.map(|line| {
+            let quoted = Value::from(*line).to_string();
+            form.replace("QUOTED", &quoted).replace("LINE", line) + "\n"
+        });
+        all.push((first.to_owned() + &wrapped.collect::<String>()).into_bytes());
+    }
+    all
+}
+
+/// What stands before the first line, and the form of each.
+const WRAPPERS: [(&str, &str); 8] = [
+    ("", "LINE"),
+    ("", "[pod/nats-0/nats] 2026-12-26T18:30:00.5Z LINE"),
+    ("", "LINE"),
+    ("", "2026-12-26T18:30:00+01:00 stderr F LINE"),
+    ("", "Dec 26 18:30:00 node1 nats-server[7]: LINE"),
+    ("", r#"{"log":QUOTED,"stream":"stderr","time":"2026-12-26T18:30:00Z"}"#),
+    (r#"{"stream":{"pod":"a"},"values":["#, r#"["1798309800000000000",QUOTED],"#),
+    ("Time,Line\n", "2026-12-26 18:30:00,QUOTED"),
+];
 
 /// Files: one epoch of every scenario as it is stored, and unpacked.
 pub fn recordings() -> Vec<Vec<u8>> {

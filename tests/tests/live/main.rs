@@ -12,6 +12,7 @@ mod exported;
 mod faults;
 mod hostile_names;
 mod logins;
+mod logs;
 mod mistakes;
 mod nats_commands;
 mod recorder;

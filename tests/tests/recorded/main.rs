@@ -30,6 +30,7 @@ mod hint_002;
 mod hint_004;
 mod hostile;
 mod jetstream_claims;
+mod logs;
 mod manual;
 mod mutations;
 mod old_servers;

@@ -120,6 +120,11 @@ fn mutated_tickets_break_no_rule() {
 }
 
 #[test]
+fn mutated_logs_break_no_rule() {
+    run(&seeds::logs(), 600, targets::log);
+}
+
+#[test]
 fn the_cursor_reads_mutated_replies_as_serde_json_does() {
     run(&seeds::replies(), 2_000, targets::json);
 }

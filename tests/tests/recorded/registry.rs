@@ -70,7 +70,11 @@ fn no_check_has_unwritten_parts() {
 #[test]
 fn every_check_requires_known_endpoints() {
     for check in registry::all() {
-        assert!(!check.required.is_empty(), "{} requires nothing", check.code);
+        assert!(
+            !check.required.is_empty() || check.reads_only_logs(),
+            "{} requires nothing",
+            check.code
+        );
         for endpoint in check.required.iter().copied().flatten().chain(check.enriching) {
             assert!(endpoint.is_known(), "{} declares {endpoint}", check.code);
         }

@@ -104,21 +104,24 @@ pub fn read(
     let failure = source.take(MAX_LINE as u64 + 1).read_to_end(&mut head).err();
     let mut source = head.as_slice().chain(source);
     let (payload, is_rest, labels) = (None, false, Vec::new());
-    let mut reader = Reader { each, order, max_payload, payload, is_rest, labels };
+    let mut reader = Reader { each, order, max_payload, payload, is_rest, labels, parts: None };
     let mut number = 0;
     let (is_export, result) = if json::is_document(&head) {
         (true, json::documents(&mut source, &mut |it, text, at| reader.exported(it, text, at)))
     } else if let Some(mut table) = Table::of(&head) {
         let result = each_line(&mut source, |line| {
             number += 1;
-            table.add(line, number, &mut |it, text, at| reader.exported(it, text, at));
+            table.add(line.trim_ascii_end(), number, &mut |it, text, at| {
+                reader.exported(it, text, at)
+            });
         });
         (true, result)
     } else {
         let result = each_line(&mut source, |line| {
             number += 1;
-            reader.line(line, number);
+            reader.line_or_part(line, number);
         });
+        reader.join_parts(number);
         (false, result)
     };
     Summary { is_export, failure: failure.or(result.err()) }
@@ -130,7 +133,9 @@ struct Reader<'a> {
     max_payload: u64,
     /// The bytes that the payload under way may still have.
     payload: Option<u64>,
-    /// Whether the next line is the rest of one that a container runtime cut.
+    /// The parts so far of a line that a container runtime split, and the number of the first one.
+    parts: Option<(Vec<u8>, u64)>,
+    /// Whether the next line of an export is the rest of one that was cut.
     is_rest: bool,
     /// Labels of no fixed form that stood in front of a header.
     labels: Vec<Box<[u8]>>,
@@ -156,8 +161,37 @@ impl<'a> Line<'a> {
 }
 
 impl Reader<'_> {
+    /// CRI-O splits a line wherever a read of the pipe ends, so the first part may lack any of its words.
+    fn line_or_part(&mut self, line: &[u8], number: u64) {
+        let part = wrapper::part(line).filter(|_| self.order == Order::OldestFirst);
+        match (part, &mut self.parts) {
+            (Some((is_last, at)), Some((joined, _))) => {
+                joined.extend(line[at..].iter().take(MAX_LINE.saturating_sub(joined.len())));
+                if is_last {
+                    self.join_parts(number);
+                }
+            }
+            (Some((false, at)), None) => {
+                self.parts = Some(([&line[..at - 2], b"F ", &line[at..]].concat(), number));
+            }
+            _ => {
+                self.join_parts(number - 1);
+                self.line(line, number);
+            }
+        }
+    }
+
+    fn join_parts(&mut self, last: u64) {
+        let Some((joined, first)) = self.parts.take() else { return };
+        self.line(&joined, first);
+        for number in first + 1..=last {
+            (self.each)(&Line::new(number, Origin::Skipped, b""));
+        }
+    }
+
     /// A line of a text file.
     fn line(&mut self, line: &[u8], number: u64) {
+        let line = line.trim_ascii_end();
         // Nearly all lines of nearly all logs have no wrapper.
         if let Some((header, message)) = Header::parse(line) {
             self.is_rest = false;

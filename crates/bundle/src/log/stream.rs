@@ -23,7 +23,10 @@ pub fn decoded<'a>(head: &[u8], source: impl Read + 'a) -> impl Read + 'a {
 pub(super) fn each_line(source: &mut dyn Read, mut each: impl FnMut(&[u8])) -> io::Result<()> {
     let mut buffer = vec![0; BUFFER];
     let (mut filled, mut is_skipping) = (0, false);
-    let mut deliver = |line: &[u8]| each(line[..line.len().min(MAX_LINE)].trim_ascii_end());
+    let mut deliver = |line: &[u8]| {
+        let line = &line[..line.len().min(MAX_LINE)];
+        each(line.strip_suffix(b"\r").unwrap_or(line));
+    };
     loop {
         let count = match source.read(&mut buffer[filled..]) {
             Ok(0) => break,

@@ -64,6 +64,15 @@ fn runtime<'a>(line: &'a [u8], record: &mut Record) -> Option<&'a [u8]> {
     matches!(flag, [b'P' | b'F'] | [b'P' | b'F', b':', ..]).then_some(rest)
 }
 
+/// Whether a line of a container runtime is the last part of a line of the server, and where its text begins.
+pub(super) fn part(line: &[u8]) -> Option<(bool, usize)> {
+    line.first().filter(|first| first.is_ascii_digit())?;
+    let time = memchr::memchr(b' ', line)?;
+    let (stream, flag) = line.get(time..time + 10)?.split_at(8);
+    let is_part = matches!(stream, b" stderr " | b" stdout ") && matches!(flag, b"P " | b"F ");
+    is_part.then_some((flag == b"F ", time + 10))
+}
+
 /// `<3>` of syslog, or the whole header of RFC 5424: `<3>1 TIME HOST TAG PID ID DATA `.
 fn priority<'a>(line: &'a [u8], record: &mut Record) -> Option<&'a [u8]> {
     let (priority, rest) = digits(line.strip_prefix(b"<")?);

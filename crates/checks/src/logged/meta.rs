@@ -82,7 +82,8 @@ fn leaderless(scene: &Scene) -> Vec<Leaderless<'_>> {
 /// group with a leader never says that it has found it.
 fn rejoined((server, burst): Said<'_>, cure: Option<Said<'_>>) -> Option<i64> {
     let (run, last) = (&server.runs[burst.run], burst.last().time);
-    let is_starting = burst.first.time < run.from + MINUTE && run.has_start;
+    let has_had_leader = !server.between(Kind::MetaLeader, run.from..burst.first.time).is_empty();
+    let is_starting = run.has_start && burst.first.time < run.from + MINUTE && !has_had_leader;
     let after = if is_starting { run.from } else { last };
     let opened = reconnected(server, Link::Route, after, |it| it.run == burst.run)?;
     let time = opened.first.time.max(last);

@@ -80,7 +80,9 @@ fn inputs(report: &Report) -> String {
     let logs = report.systems.iter().flat_map(|system| &system.logs);
     let logs = logs.clone().next().map(|_| crate::logs::counted(logs));
     if let Some(logs) = logs.as_ref().filter(|_| total == 0) {
-        return format!("Read {files}: {logs} {system}.");
+        let is_unnamed = report.systems.iter().all(|it| it.overview.clusters.is_empty());
+        let system = if is_unnamed { String::new() } else { format!(" {system}") };
+        return format!("Read {files}: {logs}{system}.");
     }
     let logs = logs.map(|logs| format!("{logs}, and ")).unwrap_or_default();
     let text = format!("Read {files}: {logs}{} {system}, by", count(total, "epoch", "epochs"));

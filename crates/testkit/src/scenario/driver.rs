@@ -43,17 +43,20 @@ pub struct Recording {
     pub provenance: Provenance,
 }
 
-/// Records the scenario with the `hindsight` binary into `fixtures/<scenario>`. The folder is
-/// replaced only after everything has worked.
+/// Records the scenario with the `hindsight` binary into `fixtures/<scenario>`, and keeps the logs of its
+/// servers in `fixtures/logs/of-<scenario>`. The folders are replaced only after everything has worked.
 pub fn record(scenario: Scenario, hindsight: &Path, fixtures: &Path) -> Result<Recording> {
     let name = scenario.name;
     let output = tempfile::tempdir().map_err(io("no temporary folder"))?;
     let version = run("hindsight --version", Command::new(hindsight).arg("--version"))?;
     let id = format!("fixture-{name}");
     let collector = Collector::new(hindsight, output.path(), SYSTEM, &id);
-    let (mut provenance, _) = play(scenario, &Recorder::Collector(&collector), &mut |_| {})?;
+    let (mut provenance, _, system) =
+        play(scenario, &Recorder::Collector(&collector), &mut |_| {})?;
+    let logs = system.save_logs(output.path())?;
+    logs.iter().try_for_each(|log| privacy::check(&output.path().join(log)))?;
     version.trim().clone_into(&mut provenance.tool);
-    let files = collector.files()?;
+    let mut files = collector.files()?;
     for (epoch, file) in provenance.epochs.iter().zip(&files) {
         if &epoch.file != file {
             let text = format!("{file} is not in the order of its time");
@@ -61,7 +64,9 @@ pub fn record(scenario: Scenario, hindsight: &Path, fixtures: &Path) -> Result<R
         }
     }
     write_json(output.path(), "provenance.json", &provenance)?;
+    files.push("provenance.json".to_owned());
     let bytes = publish(output.path(), &files, &fixtures.join(name), LARGEST)?;
+    publish(output.path(), &logs, &fixtures.join(format!("logs/of-{name}")), u64::MAX)?;
     Ok(Recording { folder: fixtures.join(name), bytes, provenance })
 }
 
@@ -76,7 +81,7 @@ pub fn gather(scenario: Scenario, nats: &Path, profiles: bool, folder: &Path) ->
     let gatherer = Gatherer::new(nats, profiles, &output, scratch.path())?;
     let tool = gatherer.version()?;
     let recorder = Recorder::Gatherer(&gatherer);
-    let (mut provenance, times) = play(scenario, &recorder, &mut |_| {})?;
+    let (mut provenance, times, _) = play(scenario, &recorder, &mut |_| {})?;
     provenance.tool = tool;
     provenance.command = format!("cargo xtask record {name} --gather-with NATS --out DIR");
     let mut files: Vec<String> = provenance.epochs.iter().map(|epoch| epoch.file.clone()).collect();
@@ -89,14 +94,14 @@ pub fn gather(scenario: Scenario, nats: &Path, profiles: bool, folder: &Path) ->
     }
     write_json(&output, "expected.json", &truth::expected(&provenance, &times))?;
     write_json(&output, "provenance.json", &provenance)?;
-    files.push("expected.json".to_owned());
+    files.extend(["expected.json", "provenance.json"].map(str::to_owned));
     let bytes = publish(&output, &files, folder, LARGEST_GATHERED)?;
     Ok(Recording { folder: folder.to_owned(), bytes, provenance })
 }
 
 /// Performs the scenario without a collector, to check that it works.
 pub fn rehearse(scenario: Scenario) -> Result<Provenance> {
-    play(scenario, &Recorder::Nobody, &mut |_| {}).map(|(provenance, _)| provenance)
+    play(scenario, &Recorder::Nobody, &mut |_| {}).map(|(provenance, ..)| provenance)
 }
 
 /// Performs the scenario for a user who watches. The `hindsight` binary writes the epochs into
@@ -109,7 +114,7 @@ pub fn perform(
 ) -> Result<Provenance> {
     let name = scenario.name;
     let collector = Collector::new(hindsight, output, name, name);
-    play(scenario, &Recorder::Collector(&collector), watch).map(|(provenance, _)| provenance)
+    play(scenario, &Recorder::Collector(&collector), watch).map(|(provenance, ..)| provenance)
 }
 
 fn write_json(folder: &Path, name: &str, value: &impl Serialize) -> Result<()> {
@@ -123,8 +128,7 @@ fn write_json(folder: &Path, name: &str, value: &impl Serialize) -> Result<()> {
 /// Moves the files to their target after checking them for private data.
 fn publish(from: &Path, files: &[String], folder: &Path, largest: u64) -> Result<u64> {
     let mut bytes = 0;
-    let names = || files.iter().map(String::as_str).chain(["provenance.json"]);
-    for name in names() {
+    for name in files {
         let path = from.join(name);
         privacy::check(&path)?;
         bytes += fs::metadata(&path).map_err(io_at("cannot look at", &path))?.len();
@@ -136,7 +140,7 @@ fn publish(from: &Path, files: &[String], folder: &Path, largest: u64) -> Result
         fs::remove_dir_all(folder).map_err(io_at("cannot replace", folder))?;
     }
     fs::create_dir_all(folder).map_err(io_at("cannot create", folder))?;
-    for name in names() {
+    for name in files {
         let target = folder.join(name);
         // Written anew instead of moved or copied, so that the file gets ordinary permissions.
         let content = fs::read(from.join(name)).map_err(io_at("cannot read", &from.join(name)))?;
@@ -173,12 +177,12 @@ impl Recorder<'_> {
     }
 }
 
-/// Returns what ran, and when each epoch began.
+/// Returns what ran, when each epoch began, and the servers, which run until they are dropped.
 fn play(
     mut scenario: Scenario,
     recorder: &Recorder<'_>,
     watch: &mut dyn FnMut(News<'_>),
-) -> Result<(Provenance, Vec<Timestamp>)> {
+) -> Result<(Provenance, Vec<Timestamp>, System)> {
     let steps = std::mem::take(&mut scenario.steps);
     let system = scenario.system.clone().start()?;
     let mut stage = Stage {
@@ -216,7 +220,7 @@ fn play(
         accounts: scenario.accounts.iter().map(|&account| account.to_owned()).collect(),
         epochs,
     };
-    Ok((provenance, times))
+    Ok((provenance, times, stage.system))
 }
 
 struct Stage {

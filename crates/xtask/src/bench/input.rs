@@ -15,7 +15,7 @@ pub(super) struct Input {
 
 impl Input {
     /// Reuses `path` if it was completely generated for the same `plan`, which must name every
-    /// parameter. Otherwise `generate` writes it and returns the number of bytes of JSON.
+    /// parameter. Otherwise `generate` writes it and returns the number of bytes of JSON in it.
     pub(super) fn reuse_or_generate(
         path: &Path,
         plan: &str,
@@ -33,7 +33,8 @@ impl Input {
         remove(path)?;
         let json = generate(path)? as f64 / 1e6;
         let stored = stored(path)? as f64 / 1e6;
-        let description = format!("{plan}{json:.0} MB of JSON, {stored:.0} MB on disk");
+        let json = if json > 0.0 { format!("{json:.0} MB of JSON, ") } else { String::new() };
+        let description = format!("{plan}{json}{stored:.0} MB on disk");
         fs::write(&stamp, &description)?;
         Ok(Self { path: path.to_owned(), description })
     }

@@ -10,6 +10,7 @@ mod contest;
 mod day;
 mod floor;
 mod input;
+mod log;
 mod sql;
 mod table;
 
@@ -36,7 +37,7 @@ type Any<T> = Result<T, Box<dyn std::error::Error>>;
   cargo xtask bench --archives --beside target/dist/hindsight")]
 pub(crate) struct Bench {
     /// What to measure
-    #[arg(long, value_enum, value_delimiter = ',', default_value = "archive,day")]
+    #[arg(long, value_enum, value_delimiter = ',', default_value = "archive,day,log")]
     parts: Vec<Part>,
     /// The same as `--parts archive`
     #[arg(long, conflicts_with_all = ["parts", "epochs"])]
@@ -47,6 +48,9 @@ pub(crate) struct Bench {
     /// Epochs of the day, one minute apart
     #[arg(long, default_value_t = 1440, value_parser = clap::value_parser!(u16).range(1..))]
     epochs: u16,
+    /// Megabytes of the server log
+    #[arg(long, default_value_t = 1000)]
+    log_size: u32,
     /// Keep the inputs here, and reuse those that are complete
     #[arg(long, value_name = "DIR")]
     keep: Option<PathBuf>,
@@ -77,6 +81,8 @@ enum Part {
     Archive,
     /// A day of recordings, against unpacking it and passing over its JSON
     Day,
+    /// A large server log on one thread, against `grep -c`
+    Log,
     /// One run over ten times as many epochs, against the day
     Tenfold,
     /// Questions about the day in SQL, against DuckDB
@@ -138,6 +144,7 @@ impl Stage<'_> {
         let input = match part {
             Part::Archive => archives::large(self.inputs)?,
             Part::Day | Part::Sql => day::recording(self.inputs, epochs.into())?,
+            Part::Log => log::large(self.inputs, self.bench.log_size)?,
             Part::Tenfold => day::recording(self.inputs, usize::from(epochs) * 10)?,
         };
         if runs == 0 {
@@ -146,6 +153,7 @@ impl Stage<'_> {
         let groups = match part {
             Part::Archive => vec![self.archive(&input.path)?],
             Part::Day => vec![self.day(&input.path)?, self.formats(&input.path)?],
+            Part::Log => vec![self.log(&input.path)?],
             Part::Tenfold => vec![self.tenfold(&input.path)?],
             Part::Sql => {
                 let query = query.clone().map_or_else(sql::build_query, Ok)?;
@@ -172,6 +180,13 @@ impl Stage<'_> {
             Contender::new(name, &self.xtask, &["bench", "--floor", floor, "--of"]).arg(day)
         });
         self.against(day, floors)
+    }
+
+    fn log(&self, log: &Path) -> Any<Vec<Taken>> {
+        let own =
+            analyze("`hindsight analyze --threads 1`", &self.hindsight, log).arg("--threads=1");
+        let grep = Contender::new("`grep -c WRN`", "grep", &["-c", "WRN"]).arg(log);
+        contest::run(&[own, grep], self.bench.runs, self.outputs)
     }
 
     /// What the page costs beyond the text report, which collects no figures.

@@ -42,7 +42,7 @@ fn arguments(book: &mut Book) -> Any<()> {
         ("credentials without a server", vec!["collect", "--creds", "DIR/sys.creds"]),
         ("an empty label", and(&["--system", ""])),
         ("a memory that is not there", and(&["--expect-from", "DIR/before.ndjson.zst"])),
-        ("a memory that is no snapshot", and(&["--expect-from", "DIR/nats.log"])),
+        ("a memory that is no snapshot", and(&["--expect-from", "DIR/app.log"])),
     ] {
         book.add(title, &args, 2)?;
     }

@@ -58,9 +58,9 @@ fn foreign(book: &mut Book) -> Any<()> {
     fs::create_dir(book.path("empty"))?;
     book.add("an empty folder", &["analyze", "DIR/empty"], 3)?;
     book.add("an empty folder, inspected", &["inspect", "DIR/empty"], 3)?;
-    book.write("nats.log", "[1] 2026/11/21 09:00:00.000000 [INF] Starting nats-server\n")?;
-    book.add("a log file", &["analyze", "DIR/nats.log"], 3)?;
-    book.add("a log file, inspected", &["inspect", "DIR/nats.log"], 3)?;
+    book.write("app.log", "2026/11/21 09:00:00 the application is starting\n")?;
+    book.add("the log of another program", &["analyze", "DIR/app.log"], 3)?;
+    book.add("the log of another program, inspected", &["inspect", "DIR/app.log"], 3)?;
     book.write("varz.json", "{\n  \"server_id\": \"NABC\"\n}\n")?;
     book.add("the answer of a monitoring port", &["analyze", "DIR/varz.json"], 3)?;
     book.write("epochs.tar.gz", b"\x1f\x8b\x08\0\0\0\0\0\0\x03")?;

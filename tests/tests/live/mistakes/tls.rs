@@ -42,7 +42,7 @@ fn encrypted(book: &mut Book) -> Any<()> {
     let with = |ca: &'static str| [&to[..], &["--tls-ca", ca]].concat();
     book.add("the wrong authority", &with("DIR/stranger.pem"), 1)?;
     book.add("an authority that is not there", &with("DIR/ca.pem"), 1)?;
-    book.add("an authority that is no certificate", &with("DIR/nats.log"), 1)?;
+    book.add("an authority that is no certificate", &with("DIR/app.log"), 1)?;
     book.add(
         "a client certificate without its key",
         &[&to[..], &["--tls-cert", "DIR/server.pem"]].concat(),

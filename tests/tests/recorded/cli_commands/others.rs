@@ -45,7 +45,7 @@ fn checks_are_listed_and_explained() {
         let by_slug = hindsight(&[&"explain", &slug]);
         assert_eq!((by_code.code, &by_code.stdout), (0, &by_slug.stdout));
         assert!(by_code.stdout.starts_with(&format!("# {code} {slug}\n")));
-        for part in ["## What it means", "## What to do", "- Severity: ", "- Requires: "] {
+        for part in ["## What it means", "## What to do", "- Severity: ", "- Looks at: "] {
             assert!(by_code.stdout.contains(part), "{code} {part}");
         }
     }

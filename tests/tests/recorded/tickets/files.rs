@@ -12,8 +12,6 @@ use nats_hindsight_tests::verdicts::Judged;
 use super::{folder, judge, judge_folder, only_system, printed, unzipped, zipped};
 use crate::cli_commands::support::hindsight;
 
-const LOG: &str = "[7] 2026/11/21 09:00:00.000001 [INF] Starting nats-server\n\
-                   [7] 2026/11/21 09:00:00.000002 [INF] Server is ready\n";
 const CONFIG: &str = "port: 4222\nhttp_port: 8222\njetstream {\n  store_dir: /data\n}\n\
                       authorization {\n  user: app\n  password: \"sw0rdfish\"\n}\n";
 
@@ -200,10 +198,10 @@ fn an_unpacked_snapshot_gives_the_report_of_the_snapshot() {
 
 #[test]
 fn the_commands_name_what_they_did_not_read() {
-    let ticket = folder(&beside_healthy("server.log", LOG.as_bytes()));
+    let ticket = folder(&beside_healthy("logs.7z", b"7z\xbc\xaf\x27\x1c\0\x04"));
     let path = ticket.path();
-    assert!(hindsight(&[&"inspect", &path]).stdout.contains("server.log"));
-    assert!(hindsight(&[&"analyze", &path, &"--full"]).stdout.contains("a log of nats-server"));
+    assert!(hindsight(&[&"inspect", &path]).stdout.contains("logs.7z"));
+    assert!(hindsight(&[&"analyze", &path, &"--full"]).stdout.contains("logs.7z"));
     assert_eq!(hindsight(&[&"analyze", &path, &"--require-coverage"]).code, 4);
     let nothing =
         folder(&[("screen.png", &b"\x89PNG\r\n\x1a\n"[..]), ("nats.conf", CONFIG.as_bytes())]);

@@ -19,11 +19,6 @@ fn foreign_and_empty_inputs_are_problems() {
         (b"PK\x03\x04rest", "input_foreign", "archive"),
         (b"\x1f\x8b\x08rest", "input_foreign", "archive"),
         (b"{\"server_id\":1}", "input_foreign", "JSON in which no reply"),
-        (
-            "[1] 2026/11/21 09:00:00.000001 [INF] Server is ready é".as_bytes(),
-            "input_foreign",
-            "log",
-        ),
         (b"[{\"server_id\":1}]", "input_foreign", "JSON in which no reply"),
         (&gathered, "zip_cut", "cut short"),
         (b"\x00\x01\x02\x03", "input_foreign", "unknown kind"),

@@ -284,8 +284,8 @@ mod tests {
         fn every_printed_time_contains_its_instant(micros in 0..4_000_000_000_000_000_i64) {
             let instant = Timestamp::from_microsecond(micros).unwrap();
             let time = rfc3339(instant);
-            // This year stands for the one that traditional syslog leaves out, and is not printed.
-            prop_assume!(!time.starts_with("1972"));
+            // These years stand for those that traditional syslog leaves out, and are not printed.
+            prop_assume!(!time.starts_with("1972") && !time.starts_with("1973"));
             let other_day = format!("{}-13-01T", &time[..4]);
             let mut printed = vec![words::clock(&time), words::time_range(&time, &time)];
             for beside in [time.as_str(), &other_day, ""] {

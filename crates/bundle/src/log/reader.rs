@@ -112,7 +112,7 @@ pub fn read(
         let result = each_line(&mut source, |line| {
             number += 1;
             table.add(line.trim_ascii_end(), number, &mut |it, text, at| {
-                reader.exported(it, text, at)
+                reader.exported(it, text, at);
             });
         });
         (true, result)

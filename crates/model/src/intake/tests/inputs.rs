@@ -14,7 +14,7 @@ use crate::intake::{IntakeError, Source, open};
 #[test]
 fn foreign_and_empty_inputs_are_problems() {
     let gathered = [b"PK\x03\x04", &[0; 26][..], b"capture/clusters/"].concat();
-    let cases: [(&[u8], &str, &str); 8] = [
+    let cases: [(&[u8], &str, &str); 7] = [
         (b"", "input_empty", "empty"),
         (b"PK\x03\x04rest", "input_foreign", "archive"),
         (b"\x1f\x8b\x08rest", "input_foreign", "archive"),

@@ -290,6 +290,7 @@ catalogue! {
         server("JetStream stream '{account} > {stream}' is not current"),
         server("JetStream consumer '{account} > {stream} > {consumer}' is not current"),
         server("{number} append entries pending"),
+        server("Catchup for stream '{account} > {stream}' resetting first sequence{text}"),
     }
     CaughtUp "caught_up" Always Cure ["SERVER_015"] "A replica has caught up." {
         server("Health check OK, no longer falling behind"),

@@ -159,7 +159,14 @@ impl Folder {
 
     fn strand(&mut self, line: &Line<'_>) -> usize {
         let parts = [line.label, line.within[0], line.within[1]];
-        if let Some((at, _)) = self.previous.as_ref().filter(|(_, known)| *known == parts) {
+        // Most parts are empty, and `memcmp` is very slow for the dangling pointer of an empty text.
+        let is_same = |known: &str, part: &str| {
+            known.len() == part.len() && (part.is_empty() || known == part)
+        };
+        let is_previous = |known: &[SmolStr; 3]| {
+            known.iter().zip(parts).all(|(known, part)| is_same(known, part))
+        };
+        if let Some((at, _)) = self.previous.as_ref().filter(|(_, known)| is_previous(known)) {
             return *at;
         }
         let key = format_smolstr!("{}/{}/{}", parts[0], parts[1], parts[2]);

@@ -4,6 +4,7 @@
 
 mod accounts;
 mod api;
+mod backlog;
 mod clients;
 mod collector;
 mod consumers;
@@ -24,6 +25,7 @@ mod silence;
 mod streams;
 mod topologies;
 mod truth;
+mod waste;
 
 use std::time::Duration;
 
@@ -244,6 +246,11 @@ pub fn all() -> Vec<Scenario> {
         clients::client_faults(),
         hostile::hostile_names(),
         accounts::account_faults(),
+        waste::waste(),
+        waste::growth(),
+        waste::far_clients(),
+        backlog::failing_workers(),
+        backlog::raft_backlog(),
     ]
 }
 

@@ -51,7 +51,7 @@ pub mod survey;
 
 pub use nats_hindsight_model::intake::{Source, open};
 pub use nats_hindsight_snapshot::format::Limits;
-pub use nats_hindsight_verdict::{check, plain, report, settings, verdict, words};
+pub use nats_hindsight_verdict::{check, plain, releases, report, settings, verdict, words};
 
 #[doc(hidden)]
 pub use crate::renamed::root::*;

@@ -22,12 +22,13 @@ pub mod leaf;
 pub mod meta;
 pub mod optimisation;
 pub mod own;
+pub mod release;
 pub mod server;
 pub mod service;
 pub mod skew;
 pub mod user;
 
-use nats_hindsight_verdict::{check, report, settings, verdict, words};
+use nats_hindsight_verdict::{check, releases, report, settings, verdict, words};
 
 use crate::check::Check;
 
@@ -43,6 +44,7 @@ pub const FAMILIES: &[&[&Check]] = &[
     leaf::CHECKS,
     meta::CHECKS,
     optimisation::CHECKS,
+    release::CHECKS,
     server::CHECKS,
     service::CHECKS,
     skew::CHECKS,

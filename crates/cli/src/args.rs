@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use clap::{Parser, Subcommand};
 use clap_complete::Shell;
 
+use crate::advise::AdviseArgs;
 use crate::analyze::AnalyzeArgs;
 use crate::checks::{ChecksArgs, ExplainArgs};
 use crate::collect::CollectArgs;
@@ -42,6 +43,9 @@ pub(crate) struct Cli {
     /// Judge with the checks in this folder, too: a .toml file for each.
     #[arg(long, global = true, value_name = "DIR", env = OWN_CHECKS, hide_env = true)]
     pub(crate) own_checks: Option<PathBuf>,
+    /// Take advisories, support dates and known defects from this file. `hindsight releases` prints the built-in one.
+    #[arg(long, global = true, value_name = "FILE")]
+    pub(crate) releases: Option<PathBuf>,
     #[command(subcommand)]
     pub(crate) command: Command,
 }
@@ -56,6 +60,8 @@ pub(crate) enum Command {
     Gate(Box<GateArgs>),
     /// Judge recordings: what was wrong, since when, and how sure that is. Also opens a saved JSON report.
     Analyze(Box<AnalyzeArgs>),
+    /// Show only what could be better, ranked by what acting on it would gain.
+    Advise(Box<AdviseArgs>),
     /// List the servers, streams, consumers, accounts, connections or services at any recorded time.
     Show(Box<ShowArgs>),
     /// Show what a recording contains, whether it is complete, and which checks it lacks data for.
@@ -83,6 +89,8 @@ pub(crate) enum Command {
     Checks(ChecksArgs),
     /// Explain a check: what it means, why it matters, and what to do.
     Explain(ExplainArgs),
+    /// Print the built-in data on the releases of nats-server, to be updated and given to --releases.
+    Releases,
     /// Print completions for a shell.
     #[command(
         after_help = "Example:\n  hindsight completions bash > ~/.local/share/bash-completion/completions/hindsight"

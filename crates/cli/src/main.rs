@@ -3,6 +3,7 @@
 //! This crate turns arguments into calls, results into output, and outcomes into exit codes. The
 //! other crates do the work.
 
+mod advise;
 mod analyze;
 mod args;
 mod checks;
@@ -35,7 +36,7 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory as _, Parser as _};
 use mimalloc::MiMalloc;
-use nats_hindsight_analyzer::plain;
+use nats_hindsight_analyzer::{plain, releases};
 use nats_hindsight_settings::Loader;
 
 use args::{Cli, Command};
@@ -96,11 +97,15 @@ fn run(cli: Cli) -> Result<ExitCode, CliError> {
     if let Some(folder) = &cli.own_checks {
         loader.own_checks(folder)?;
     }
+    if let Some(file) = &cli.releases {
+        loader.releases(file).map_err(CliError::Usage)?;
+    }
     match cli.command {
         Command::Collect(args) => Ok(collect::run(*args)),
         Command::Watch(args) => watch::run(*args, loader),
         Command::Gate(args) => gate::run(*args, loader),
         Command::Analyze(args) => analyze::run(&args, loader, cli.color),
+        Command::Advise(args) => advise::run(&args, loader, cli.color),
         Command::Show(args) => show::run(&args, loader, cli.color),
         Command::Inspect(args) => inspect::run(&args, loader.rules(), cli.color),
         Command::Inventory(args) => inventory::run(&args),
@@ -108,10 +113,14 @@ fn run(cli: Cli) -> Result<ExitCode, CliError> {
         Command::Diff(args) => diff::run(&args, loader),
         Command::Cut(args) => cut::run(&args, loader.rules()),
         Command::Export(args) => export::run(&args, loader),
+        Command::Query { .. } if cli.releases.is_some() => Err(CliError::Usage(
+            "`hindsight query` always uses the built-in release data".to_owned(),
+        )),
         Command::Query { arguments } => query::run(arguments, cli.own_checks),
         Command::Test(args) => test::run(&args, loader, cli.own_checks.as_deref()),
         Command::Checks(args) => checks::list(&args, loader.rules()),
         Command::Explain(args) => checks::explain(&args, loader.rules()),
+        Command::Releases => output::print_plain(releases::BUILT_IN).map(|()| ExitCode::SUCCESS),
         Command::Completions { shell } => completions::write(shell, loader.rules(), Cli::command()),
         Command::Man(args) => manual::write(&args, Cli::command()),
     }

@@ -120,9 +120,7 @@ pub(crate) fn run(args: &ShowArgs, mut loader: Loader, color: Color) -> Result<E
     let mut options = loader.options(args.config.as_deref(), &args.set)?;
     let intake = sources::open(&args.sources)?;
     if intake.epochs.is_empty() {
-        let logs = "found only server logs, which have no tables; `hindsight analyze` reads them";
-        let nothing = "found no recording that can be read; `hindsight inspect` says why";
-        print_message("error", if intake.has_logs() { logs } else { nothing });
+        print_message("error", sources::without_epochs(&intake));
         return Ok(ExitCode::from(3));
     }
     args.selection.restrict(args.at.as_ref(), &intake, &mut options)?;

@@ -98,3 +98,12 @@ pub(crate) fn no_epoch(found: usize) -> &'static str {
         "no epoch could be read; standard output lists the problems"
     }
 }
+
+/// Why a command that needs epochs has nothing to work on.
+pub(crate) fn without_epochs(intake: &Intake) -> &'static str {
+    if intake.has_logs() {
+        "found only server logs, and this needs a recording; `hindsight analyze` reads them"
+    } else {
+        "found no recording that can be read; `hindsight inspect` says why"
+    }
+}

@@ -35,6 +35,11 @@ fn plain(version: &semver::Version) -> bool {
     version.pre.is_empty() && version.build.is_empty()
 }
 
+/// Major, minor and patch number of a semantic version.
+pub fn release(version: &str) -> Option<(u64, u64, u64)> {
+    parse(version).as_ref().map(numbers)
+}
+
 /// Which of two versions is newer. `None` if one is not a semantic version, or if they differ only
 /// in a suffix: a release candidate is older than the release, but the build of a vendor is newer.
 pub fn direction(from: &str, to: &str) -> Option<Ordering> {

@@ -1,5 +1,6 @@
 //! The outputs. All of them render the same report and compute nothing.
 
+mod advice;
 pub mod csv;
 mod files;
 pub mod github;

@@ -2,9 +2,11 @@
 
 use std::fmt::Write as _;
 
+use crate::advice::{limits, suggestions, title};
 use crate::overview::{recorded, when, whole};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Event, Piece, Report, Sentence, Step, SystemReport};
+use nats_hindsight_analyzer::words::capital;
 
 /// Most rows of findings; further ones are counted.
 const ROWS: usize = 100;
@@ -16,6 +18,9 @@ pub fn render(report: &Report) -> String {
     for system in report.worst_first.iter().filter_map(find) {
         head(&mut text, system);
         story(&mut text, system);
+        if !system.story.steps.is_empty() {
+            text.push_str("#### What to do\n\n");
+        }
         steps(&mut text, &system.story.steps);
         findings(&mut text, system);
         basis(&mut text, system);
@@ -31,6 +36,32 @@ pub fn render(report: &Report) -> String {
     }
     if let Some(counts) = crate::files::counts(&report.inputs) {
         let _ = writeln!(text, "- **Files**: {counts}");
+    }
+    text
+}
+
+/// For each system what could be better, with the gain and the steps.
+pub fn advice(report: &Report) -> String {
+    let mut text = String::new();
+    for system in &report.systems {
+        let all = suggestions(system);
+        let _ = writeln!(
+            text,
+            "### {}\n\nRecorded: {}.\n",
+            title(all.len()),
+            code_if_needed(&recorded(system))
+        );
+        for says in limits(system) {
+            let _ = writeln!(text, "{}\n", prose(&says));
+        }
+        for (at, one) in all.iter().enumerate() {
+            let _ = writeln!(text, "#### {}. {}\n", at + 1, prose(&one.says));
+            for (label, says) in &one.parts {
+                let _ = writeln!(text, "- **{}**: {}", capital(label), prose(says));
+            }
+            let _ = writeln!(text, "- **Check**: {}\n", code(one.code));
+            steps(&mut text, &one.steps);
+        }
     }
     text
 }
@@ -84,9 +115,6 @@ fn section<'a>(text: &mut String, title: &str, items: impl Iterator<Item = (&'a 
 }
 
 fn steps(text: &mut String, steps: &[Step]) {
-    if !steps.is_empty() {
-        text.push_str("#### What to do\n\n");
-    }
     for (at, Step { says, run, .. }) in steps.iter().enumerate() {
         let _ = write!(text, "{}. {}", at + 1, prose(&whole(says)));
         if run.command.is_empty() {

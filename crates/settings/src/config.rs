@@ -74,7 +74,9 @@ fn section(
             Ok(())
         }),
         "may_be_zero" => entries(value, |entry| {
-            settings.exceptions.may_be_zero.push(pattern(entry, &[])?);
+            let is_consumer = get(entry, "consumer").is_some();
+            let pattern = if is_consumer { consumers(entry) } else { pattern(entry, &[]) };
+            settings.exceptions.may_be_zero.push(pattern?);
             Ok(())
         }),
         "allowed_mix" => entries(value, |entry| {
@@ -205,6 +207,17 @@ fn only(entry: &Value<'_>, known: &[&str]) -> Result<(), Mistake> {
         }
     }
     Ok(())
+}
+
+/// Consumers that may have no client. They are known by the name that reports show.
+fn consumers(entry: &Value<'_>) -> Result<Pattern, Mistake> {
+    only(entry, &["account", "stream", "consumer", "reason"])?;
+    let stream = get(entry, "stream").map_or(Ok("*".to_owned()), string)?;
+    Ok(Pattern {
+        account: get(entry, "account").map(string).transpose()?,
+        service: format!("{stream} > {}", required(entry, "consumer")?),
+        reason: required(entry, "reason")?,
+    })
 }
 
 /// Reads the service and the reason of an entry. `also` lists further keys that are allowed.

@@ -2,10 +2,14 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use nats_hindsight_analyzer::engine::Options;
 use nats_hindsight_analyzer::registry::Rules;
+use nats_hindsight_analyzer::releases::Releases;
+use nats_hindsight_analyzer::report::ConfigUsed;
 
+use crate::file::TomlFile;
 use crate::{ConfigFile, SettingsError, own, settings_with};
 
 /// Collects the rules of a run from folders of own checks and from a configuration. It begins with
@@ -16,6 +20,7 @@ pub struct Loader {
     /// Canonical paths, because both an option and the configuration may name the same folder.
     folders: BTreeSet<PathBuf>,
     files: Vec<PathBuf>,
+    releases: Option<(Arc<Releases>, ConfigUsed)>,
     note: Option<fn(&str)>,
 }
 
@@ -47,6 +52,20 @@ impl Loader {
         Ok(())
     }
 
+    /// Replaces the built-in data on the releases of nats-server by that of a file.
+    ///
+    /// # Errors
+    /// Why the file cannot be read, or its first mistake.
+    pub fn releases(&mut self, path: &Path) -> Result<(), String> {
+        let shown = path.display().to_string();
+        let unusable = |why: String| format!("cannot use the release data {shown}: {why}");
+        let file = TomlFile::read(path).map_err(|error| unusable(error.to_string()))?;
+        let data = Releases::parse(file.text()).map_err(unusable)?;
+        self.releases = Some((Arc::new(data), ConfigUsed { path: shown, digest: file.digest }));
+        self.files.push(path.to_owned());
+        Ok(())
+    }
+
     /// Reads a configuration, and adds the checks in the folder that it names.
     ///
     /// # Errors
@@ -71,7 +90,11 @@ impl Loader {
         set: &[String],
     ) -> Result<Options, SettingsError> {
         let config = config.map(|path| self.config(path)).transpose()?;
-        let settings = settings_with(&self.rules, config.as_ref(), set)?;
+        let mut settings = settings_with(&self.rules, config.as_ref(), set)?;
+        if let Some((data, file)) = self.releases.clone() {
+            settings.inventory.releases = Some(data);
+            settings.config.push(file);
+        }
         Ok(Options { checks: self.rules.checks().to_vec(), settings, ..Options::default() })
     }
 

@@ -1,8 +1,11 @@
 //! What somebody says should be there: clusters with their servers, and services.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use serde::Deserialize;
+
+use crate::releases::Releases;
 
 /// What should be there. Clusters and services that nobody lists are findings, as soon as any is listed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -12,6 +15,9 @@ pub struct Inventory {
     pub clusters: BTreeMap<String, ListedCluster>,
     /// Services.
     pub services: Vec<ListedService>,
+    /// What is known about releases, if it is not the built-in data.
+    #[serde(skip)]
+    pub releases: Option<Arc<Releases>>,
 }
 
 /// A cluster that should be there.

@@ -8,6 +8,7 @@
 pub mod check;
 pub mod inventory;
 pub mod plain;
+pub mod releases;
 mod renamed;
 pub mod report;
 pub mod settings;

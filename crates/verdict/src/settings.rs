@@ -10,6 +10,7 @@ use jiff::Timestamp;
 
 use crate::check::Check;
 use crate::inventory::Inventory;
+use crate::releases::Releases;
 use crate::report::{ConfigUsed, Severity, Subject, fingerprint};
 
 /// A number that a check compares with, and that the operator can set.
@@ -179,6 +180,11 @@ impl<'a> CheckSettings<'a> {
         &self.settings.inventory
     }
 
+    /// What is known about the releases of nats-server.
+    pub fn releases(&self) -> &'a Releases {
+        self.settings.inventory.releases.as_deref().unwrap_or_else(|| Releases::built_in())
+    }
+
     /// Findings that the operator allows.
     pub fn exceptions(&self) -> &'a Exceptions {
         &self.settings.exceptions
@@ -190,7 +196,7 @@ impl<'a> CheckSettings<'a> {
 pub struct Exceptions {
     /// Services that are gone for good.
     pub retired: Vec<Retired>,
-    /// Services that may have no instance.
+    /// Services that may have no instance, and as `STREAM > consumer` consumers that may have no client.
     pub may_be_zero: Vec<Pattern>,
     /// Services that run several versions on purpose.
     pub allowed_mixes: Vec<Mix>,
@@ -200,7 +206,20 @@ pub struct Exceptions {
     pub baseline: BTreeMap<String, Severity>,
 }
 
+/// The checks that report a consumer without a client.
+const WITHOUT_CLIENT: [&str; 3] = ["HINT_025", "OPT_IDLE_003", "OPT_SYS_004"];
+
 impl Exceptions {
+    fn without_client(&self, code: &str, subject: &Subject) -> Option<&Pattern> {
+        let Subject::Consumer { account, account_id, stream, consumer, .. } = subject else {
+            return None;
+        };
+        // The name of a service has no spaces, so `*` for all services does not select consumers.
+        let of_consumers = self.may_be_zero.iter().filter(|one| one.service.contains(" > "));
+        let mut of_consumers = of_consumers.filter(|_| WITHOUT_CLIENT.contains(&code));
+        of_consumers.find(|one| one.matches(account, account_id, &format!("{stream} > {consumer}")))
+    }
+
     /// Why a finding is no news: kind and reason of the exception.
     #[doc(hidden)]
     pub fn accept(
@@ -216,6 +235,9 @@ impl Exceptions {
         };
         if let Some(one) = self.accepted.iter().find(accepts) {
             return Some((ACCEPTED, one.reason.clone()));
+        }
+        if let Some(one) = self.without_client(code, subject) {
+            return Some(("may_be_zero", one.reason.clone()));
         }
         // Most runs have no baseline, and a fingerprint takes a while.
         let known = (!self.baseline.is_empty())

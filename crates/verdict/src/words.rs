@@ -271,6 +271,39 @@ pub fn count(number: usize, one: &str, many: &str) -> String {
     format!("{number} {}", if number == 1 { one } else { many })
 }
 
+/// A name with `*` for its numbers and ids, so that the names that one program made are equal: `nightly-*`.
+#[doc(hidden)]
+pub fn family(name: &str) -> String {
+    let is_id = |word: &str| {
+        let has = |is: fn(&u8) -> bool| word.bytes().filter(is).count();
+        let is_random = has(u8::is_ascii_uppercase) >= 3 && has(u8::is_ascii_lowercase) >= 3;
+        let is_numbered = word
+            .trim_end_matches(|c: char| c.is_ascii_digit())
+            .contains(|c: char| c.is_ascii_digit());
+        word.len() >= 8 && (is_random || is_numbered || has(u8::is_ascii_hexdigit) == word.len())
+    };
+    let mut family = String::new();
+    for part in name.split_inclusive(|c: char| !c.is_alphanumeric()) {
+        let word = part.trim_end_matches(|c: char| !c.is_alphanumeric());
+        // The short parts of a UUID follow a long one.
+        let is_whole = is_id(word)
+            || (family.ends_with("*-") && word.bytes().all(|it| it.is_ascii_hexdigit()));
+        for (at, c) in part.char_indices() {
+            if !(c.is_ascii_digit() || (is_whole && at < word.len())) {
+                family.push(c);
+            } else if let Some(before) =
+                ["*-", "*_", "*"].iter().find_map(|end| family.strip_suffix(end))
+            {
+                // A date or a UUID is one number.
+                family.truncate(before.len() + 1);
+            } else {
+                family.push('*');
+            }
+        }
+    }
+    family
+}
+
 /// Text with a capital first letter.
 pub fn capital(text: &str) -> String {
     let mut chars = text.chars();
@@ -358,6 +391,18 @@ mod tests {
         }
         let range = time_range(time, "2026-11-22T17:00:00.000Z");
         assert_eq!(range, "21 Nov 2026, 02:13:04 to 22 Nov 17:00:00 UTC");
+    }
+
+    #[test]
+    fn numbers_and_ids_make_no_family() {
+        let names = [
+            "nightly-2026-12-01",
+            "run17",
+            "w_9f86d081-884c-4d65-9a2f-0015a3bf4f1b",
+            "QxRtbZkL",
+            "OrderEvents",
+        ];
+        assert_eq!(names.map(family), ["nightly-*", "run*", "w_*", "*", "OrderEvents"]);
     }
 
     #[test]

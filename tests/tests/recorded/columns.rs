@@ -29,6 +29,7 @@ const OMITTED: &[&str] = &[
     "account-details.R4_MAX_STORAGE",
     "account-details.R5_MAX_MEMORY",
     "account-details.R5_MAX_STORAGE",
+    "account-details.REVOCATIONS",
     "account-details.SIGNING_KEYS",
     "connections.STALLS",
     "consumers.FILTER",
@@ -44,6 +45,8 @@ const OMITTED: &[&str] = &[
     "jetstream.META_SNAPSHOT_TOOK",
     "operators.EXPIRES",
     "priority-groups.PINNED",
+    "raft-groups.CATCHING_UP",
+    "raft-groups.OVERRUNS",
     "servers.CERT_CLIENTS",
     "servers.CERT_CLUSTER",
     "servers.CERT_GATEWAY",
@@ -55,6 +58,7 @@ const OMITTED: &[&str] = &[
     "servers.MAX_HA_ASSETS",
     "servers.MEMORY_LIMIT",
     "servers.MQTT_NO_AUTH_USER",
+    "servers.MQTT_PORT",
     "servers.REJECT_UNKNOWN",
     "servers.TLS_CLUSTER",
     "servers.TLS_GATEWAY",
@@ -62,7 +66,10 @@ const OMITTED: &[&str] = &[
     "servers.TLS_REQUIRED",
     "servers.TLS_VERIFY",
     "servers.WEBSOCKET_NO_AUTH_USER",
+    "servers.WEBSOCKET_PORT",
     "sources.ERROR",
+    "sources.EXTERNAL",
+    "sources.TRANSFORMS",
     "streams.ALLOW_ATOMIC",
     "streams.ALLOW_BATCHED",
     "streams.ALLOW_COUNTER",
@@ -145,7 +152,7 @@ fn every_column_is_in_the_replies_of_every_release_that_has_it() {
 
 /// Columns that only add to what a check says: without them it judges all the same. `CHANGE_004`
 /// compares the settings that there are.
-const ADDED: [(&str, &[&str]); 39] = [
+const ADDED: &[(&str, &[&str])] = &[
     ("CHANGE_001", &["CONFIG_DIGEST"]),
     ("CHANGE_004", &["RAFT_GROUP"]),
     // A member that is current is heard, whatever `active` says, and a list of members shows that a server joined.
@@ -194,7 +201,51 @@ const ADDED: [(&str, &[&str]); 39] = [
     ("CLUSTER_006", &["IP", "STOP"]),
     ("CLUSTER_001", &["JS_MEMORY", "CONNECTIONS", "SUBSCRIPTIONS"]),
     ("HINT_006", &["NOW"]),
+    // Those of a finding, of which the recording has none.
+    ("HINT_022", &["CREATED", "DELIVERED", "DELIVERED_AT", "NAME", "NOW"]),
+    ("HINT_025", &["DELIVERED_AT", "NOW"]),
+    ("OPT_COST_001", &["DELIVERED_AT", "consumers.NOW", "BYTES", "CREATED"]),
+    ("OPT_COST_003", &["BYTES", "MAX_BYTES", "NAME", "STORAGE"]),
+    ("OPT_COST_005", &["BYTES", "MAX_BYTES", "NAME", "STORAGE"]),
+    (
+        "OPT_IDLE_003",
+        &["CREATED", "DELIVERED_AT", "NOW", "BYTES", "MESSAGES", "REPLICAS", "RETENTION"],
+    ),
+    ("OPT_IDLE_004", &["ACK_PENDING", "DELIVERED_AT", "NOW", "CREATED", "LAST_TS"]),
+    ("OPT_IDLE_005", &["BYTES", "REPLICAS"]),
+    ("OPT_SYS_005", &["ID", "REMOTE_ID", "REMOTE_NAME", "MAX_PENDING"]),
+    ("OPT_SYS_007", &["STATE"]),
+    ("OPT_SYS_009", &["STATE"]),
+    ("OPT_SYS_011", &["AVG_FANOUT", "CACHED"]),
+    ("OPT_SYS_013", &["LAST_ENTRY"]),
+    ("OPT_SYS_017", &["CORES", "CPU", "PROCESSORS"]),
+    ("OPT_SYS_019", &["NOW", "FIRST_SEQ", "FIRST_TS", "LAST_SEQ", "MESSAGES"]),
+    ("OPT_SYS_021", &["META_SIZE", "BYTES", "STORAGE"]),
+    ("CONSUMER_005", &["CONFIG", "REPLICAS"]),
+    // Each has a substitute.
+    ("HINT_024", &["ID", "accounts.NAME", "CREATED", "FIRST_TS", "LAST_TS", "RAFT_GROUP"]),
+    ("HINT_027", &["NAME"]),
+    ("HINT_028", &["ACTIVE"]),
+    // The envelope has the version too, and nothing is known against that of the recording.
+    ("HINT_029", &["GO", "JETSTREAM", "OPERATOR_MODE", "VERSION"]),
+    ("HINT_030", &["VERSION"]),
+    (
+        "HINT_031",
+        &["META", "JETSTREAM", "VERSION", "CONSUMERS", "NAME", "REPLICAS", "RETENTION", "STORAGE"],
+    ),
+    ("HINT_032", &["VERSION", "NAME"]),
+    ("HINT_033", &["VERSION"]),
+    ("HINT_028", META_GROUP),
+    ("OPT_SYS_007", RAFT_NAMES),
+    ("OPT_SYS_009", RAFT_NAMES),
+    ("OPT_SYS_010", RAFT_NAMES),
+    ("OPT_SYS_013", RAFT_NAMES),
+    ("OPT_SYS_023", RAFT_NAMES),
+    ("OPT_SYS_026", RAFT_NAMES),
 ];
+
+/// Keys of RAFTZ, which no edit removes, and the two fields that name the group of a stream.
+const RAFT_NAMES: &[&str] = &["ACCOUNT", "GROUP", "MEMBER", "RAFT_GROUP"];
 
 /// What RAFTZ adds to JSZ about the meta group.
 const META_GROUP: &[&str] = &[

@@ -23,7 +23,10 @@ fn assert_short(screen: &str) {
     assert!(screen.lines().all(|line| plain::width(line) <= 80), "{screen}");
     let headline = screen.lines().take_while(|line| !line.is_empty()).count();
     let missing_servers = if screen.contains("servers were checked") { 2 } else { 0 };
-    assert!(headline <= 4 + missing_servers, "{screen}");
+    assert!(
+        headline <= 4 + missing_servers + usize::from(screen.contains(" suggestion")),
+        "{screen}"
+    );
     for label in ["when ", "do        1. "] {
         assert!(screen.lines().any(|line| line.starts_with(label)), "{label}\n{screen}");
     }
@@ -95,7 +98,28 @@ fn five_hundred_streams_that_fail_one_after_the_other_are_one_row() {
     assert_short(&screen);
     assert!(screen.contains("and 49"), "{screen}");
     let ticket = markdown::render(&judged.report);
-    assert!(ticket.lines().count() < 40, "{ticket}");
+    assert!(ticket.lines().count() < 50, "{ticket}");
     let page = html::render(&judged.report);
     assert!(page.len() < 512 << 10, "{} bytes", page.len());
+}
+
+#[test]
+fn advice_for_nearly_all_streams_names_the_exceptions() {
+    let mut recording = Recording::epoch("jetstream", 2);
+    many_streams(&mut recording.epochs[0], 0, 40);
+    cases::rows::set_column(
+        &mut recording.epochs[0],
+        cases::rows::column("streams.max_age"),
+        (None, "ORDERS-7"),
+        Some(&1_000_000_000_000_u64.into()),
+    );
+    let judged = judge_by_all(&recording);
+    let mut lines = judged.report.systems[0].events.iter().flat_map(|event| &event.lines);
+    let line = lines.find(|line| line.code == "OPT_SYS_001").unwrap();
+    let says = line.says.to_string();
+    assert!(
+        says.starts_with("all 43 streams of account APP but ") && says.contains("ORDERS-7"),
+        "{says}"
+    );
+    assert_eq!(line.advice.as_ref().unwrap().policy.as_ref().unwrap().judged, 43);
 }

@@ -7,6 +7,7 @@
 #![expect(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
 mod accepted;
+mod advice;
 mod all_clear;
 mod blindness;
 mod causes;
@@ -29,6 +30,7 @@ mod hint_001;
 mod hint_002;
 mod hint_004;
 mod hostile;
+mod incidents;
 mod jetstream_claims;
 mod logs;
 mod manual;
@@ -41,6 +43,7 @@ mod parity;
 mod properties;
 mod registry;
 mod released;
+mod releases;
 mod rules;
 mod saved;
 mod schema;

@@ -53,8 +53,11 @@ fn unproven(judged: &Judged, code: &str) -> String {
 fn an_overloaded_cluster_of_2_9_has_its_findings() {
     let judged = recorded("overloaded");
     let expected = [
+        "HINT_029 C",
+        "HINT_030 C",
         "JETSTREAM_003 APP/ORDERS",
         "OPT_SYS_003 APP/ORDERS/billing",
+        "OPT_SYS_021 APP/ONE",
         "SERVER_004 C/n1",
         "SERVER_011 C/n2",
         "SERVER_019 C/n1",
@@ -81,6 +84,8 @@ fn a_killed_member_of_2_9_is_missed_by_its_groups() {
 fn the_last_server_of_2_9_has_no_leaders() {
     let expected = [
         "CONSUMER_003 APP/ORDERS/billing",
+        "HINT_029 C",
+        "HINT_030 C",
         "JETSTREAM_008 APP/BIG",
         "JETSTREAM_008 APP/ORDERS",
         "SERVER_014 C/n1",

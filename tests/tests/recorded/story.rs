@@ -133,7 +133,10 @@ fn no_effect_began_before_its_cause() {
             for id in effect.explained_by.iter().chain(&effect.also_explained_by) {
                 let good = finding(system, id).opened.last_good.as_ref();
                 let is_later = good.is_some_and(|good| good.epoch >= effect.opened.moment.epoch);
-                assert!(!is_later, "{scenario}: {}", effect.says);
+                // Advice goes with what would be acted on first.
+                let is_advice =
+                    effect.code.starts_with("OPT_") && effect.worst_severity == Severity::Info;
+                assert!(!is_later || is_advice, "{scenario}: {}", effect.says);
             }
         }
     }

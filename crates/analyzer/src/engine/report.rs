@@ -13,12 +13,12 @@ use super::fold::Fold;
 use super::intervals::Intervals;
 use super::logs::Witness;
 use super::options::Extent;
-use super::overview::{self, Caveat, Unread};
+use super::overview::{self, Caveat, Passed, Unread};
 use super::range::Range;
 use super::unknowns::MAX_SUBJECTS;
 use crate::report::{
-    CoverageRow, EpochRow, Exception, Finding, Headline, Overview, Story, Subject, SystemReport,
-    Unseen,
+    CoverageRow, EpochRow, Exception, Finding, Headline, Overview, Severity, Story, Subject,
+    SystemReport, Unseen,
 };
 use crate::verdict::UNKNOWN;
 
@@ -38,6 +38,7 @@ impl Fold<'_> {
         let covered = range.runs(&(0..epochs.len()).collect());
         let is_whole = covered == [[0, epochs.len().saturating_sub(1)]];
         let assets = self.judged_without_servers(epochs.len().saturating_sub(1));
+        let passed = self.passed(covered.last().map_or(0, |[_, last]| *last));
         let witness = logs.map(|logs| Witness::of(logs, &epochs, &self));
         let mut report = SystemReport {
             system,
@@ -77,7 +78,7 @@ impl Fold<'_> {
         pool.spawn(move || drop(rest));
         show_names(&mut report, &self.names);
         let caveat = covered.last().map(|[_, last]| Caveat::of(&report, &self.presences, *last));
-        overview::complete(&mut report, &caveat.unwrap_or_default().with(unread, assets));
+        overview::complete(&mut report, &caveat.unwrap_or_default().with(unread, assets), &passed);
         report
     }
 
@@ -92,6 +93,21 @@ impl Fold<'_> {
         let assets =
             assets.filter(|it| matches!(it, Subject::Stream { .. } | Subject::Consumer { .. }));
         assets.collect::<BTreeSet<_>>().into_iter().cloned().collect()
+    }
+
+    /// The subjects that are `ok` in an epoch, for the checks that have advice for others.
+    fn passed(&self, epoch: usize) -> Passed {
+        let checks = self.intervals.iter().zip(&*self.checks).zip(&self.totals);
+        let advising = checks.filter(|((_, check), totals)| {
+            totals.finding > 0 && overview::advises(check.code, Severity::Info)
+        });
+        let is_ok = |_, of: &Intervals| of.verdict_in(epoch) == Some("ok");
+        advising
+            .map(|((intervals, check), _)| {
+                let numbers = intervals.those(&is_ok).into_iter();
+                (check.code, numbers.map(|number| self.numbers.subject(number).clone()).collect())
+            })
+            .collect()
     }
 
     fn findings(&mut self, epochs: &[EpochRow], range: &Range) -> Vec<Finding> {

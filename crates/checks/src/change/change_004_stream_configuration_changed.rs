@@ -7,7 +7,7 @@ use nats_hindsight_model::rows::{Cell, Declared, Role, Row};
 use serde_json::{Map, Value, json};
 
 use crate::check::Check;
-use crate::kit::{Bad, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Grouped as _, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::{Judging, Reason};
 
@@ -93,6 +93,9 @@ impl RowCheck for StreamConfigurationChanged {
         let severity = if loses { Severity::Warning } else { Severity::Info };
         let (claim, summary) =
             if recreated { wording::recreated() } else { wording::changed(&changed) };
+        let servers = Stream::members(seen).into_iter().filter(|_| recreated);
+        let claim =
+            claim.explained_by_any("HINT_024", servers.map(|name| seen.attendance().seat(&name)));
         let values = |(column, old, new): &Change<'_>| {
             (column.name.to_lowercase(), json!([old.to_json(), new.to_json()]))
         };

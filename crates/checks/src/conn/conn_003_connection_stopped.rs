@@ -173,7 +173,7 @@ fn found(
             Measured::of(all, |one| Ok(Some(one.get(closed::STOP)?).filter(|at| *at > since)))?;
         let number = new.values().count();
         in_all += number;
-        if number >= if ending.one_is_enough { 1 } else { least.max(1) } {
+        if number >= if ending.one_is_enough { 1 } else { ending.enough.unwrap_or(least).max(1) } {
             let programs = new.programs(|_| true, ("reason", closed::REASON.declared()));
             found.push(Found { reason, ending, number, programs: programs.most_first() });
         }

@@ -8,6 +8,8 @@ use crate::verdict::Phrase;
 pub(crate) struct Ending {
     /// Whether one connection is worth a finding. Of the others a few are everyday life.
     pub(crate) one_is_enough: bool,
+    /// How many are, if that is not the threshold of the check.
+    pub(crate) enough: Option<usize>,
     /// What the server did, in the simple past, and to what: `rejected`, `login`.
     pub(crate) did: (&'static str, &'static str),
     /// What the server logs for it without debug logging.
@@ -33,6 +35,7 @@ impl Ending {
 /// The network broke, or the client was killed.
 const LOST: Ending = Ending {
     one_is_enough: false,
+    enough: None,
     did: ("lost", "client connection"),
     logged: None,
     is_of_leafs: false,
@@ -99,6 +102,16 @@ pub(crate) fn ending(reason: &str) -> Option<Ending> {
         "Cluster Names Identical" => {
             refused_leaf("give the leaf node ", " a cluster name that differs from that of the hub")
         }
+        // One or two are a leaf node that came back before the hub had missed it.
+        "Duplicate Remote LeafNode Connection" => Ending {
+            one_is_enough: false,
+            enough: Some(3),
+            did: ("replaced", "leafnode connection"),
+            ..refused_leaf(
+                "find the leaf nodes that share the name ",
+                ", and give each its own server_name",
+            )
+        },
         "Incorrect Port" => refused_leaf("correct the port in the URL that ", " connects to"),
         // Whatever speaks another protocol to the port ends like this, such as an HTTP probe.
         "Parse Error" | "Protocol Violation" => Ending {

@@ -37,6 +37,8 @@ impl RowCheck for ConsumerAheadOfStream {
         consumer::DELIVERED_AT.declared(),
         consumer::NOW.declared(),
         jetstream::NOW.declared(),
+        jetstream::CONFIG.declared(),
+        stream::REPLICAS.declared(),
         stream::LAST_SEQ.declared(),
         stream::MESSAGES.declared(),
     ];
@@ -54,7 +56,7 @@ impl RowCheck for ConsumerAheadOfStream {
         }
         *past = Some(place);
         let (at_sequence, end) = (number(place), number(last));
-        if before != Some(place) && !is_empty(&stream)? {
+        if before != Some(place) && !is_empty(&stream)? && !seen.is_told_with_stream() {
             let what = format!("at sequence {at_sequence}, ahead of a stream that ends at {end}");
             let proof = "run `nats consumer info`, and `nats stream info` after it; the stream may have grown in between";
             return Err(Hidden::from(Reason::FirstEpoch).suspecting(Suspicion::new(

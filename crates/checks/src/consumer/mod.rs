@@ -13,6 +13,7 @@ mod consumer_010_consumer_last_ack;
 mod consumer_011_consumer_redelivery;
 mod consumer_012_consumer_pinned;
 mod hint_012_consumer_stuck;
+mod hint_025_worker_stopped;
 mod limits;
 
 use crate::check::Check;
@@ -32,4 +33,5 @@ pub const CHECKS: &[&Check] = &[
     &consumer_011_consumer_redelivery::CHECK,
     &consumer_012_consumer_pinned::CHECK,
     &hint_012_consumer_stuck::CHECK,
+    &hint_025_worker_stopped::CHECK,
 ];

@@ -1,10 +1,11 @@
-//! `HINT_010`: a mirror has stopped following its source.
+//! `HINT_010`: a mirror or a sourcing stream has stopped following its source.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Stream, stream};
+use nats_hindsight_model::rows::tables::{Stream, source, stream};
 
 use crate::check::Check;
 use crate::jetstream::origin::{Known, copies_all, has_foreign_sequence, mirrored, missing};
+use crate::jetstream::sourcing;
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::logged;
 use crate::report::{Severity, Subject};
@@ -14,7 +15,7 @@ use crate::words::{number, quantity};
 pub(super) static CHECK: Check = Check {
     code: "HINT_010",
     slug: "mirror-not-following",
-    title: "a mirror has stopped following its source",
+    title: "a mirror or a sourcing stream has stopped following its source",
     severity: Severity::Warning,
     category: "Consistency",
     scan: scan::<MirrorNotFollowing>().and_logs(logged::health::sources),
@@ -23,7 +24,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 /// Nanoseconds after which a mirror has lost contact. That is `JETSTREAM_015`.
-const CONTACT: i64 = 10_000_000_000;
+pub(super) const CONTACT: i64 = 10_000_000_000;
 
 struct MirrorNotFollowing;
 
@@ -41,13 +42,20 @@ impl RowCheck for MirrorNotFollowing {
         stream::FIRST_SEQ.declared(),
         stream::LAST_TS.declared(),
         stream::LAST_SEQ.declared(),
+        stream::SOURCES.declared(),
+        source::NAME.declared(),
+        source::LAG.declared(),
+        source::ACTIVE.declared(),
+        source::FILTER.declared(),
+        source::TRANSFORMS.declared(),
+        source::EXTERNAL.declared(),
     ];
     const SINCE_BEFORE: bool = true;
 
     fn judge(mirror: &Seen<'_, Stream>, place: &mut Known, at: &Judging<'_>) -> Judged {
         let row = mirror.row()?;
         if row.get(stream::MIRROR)?.is_empty() {
-            return Ok(Outcome::NotApplicable);
+            return sourcing::judge(mirror, place);
         }
         let Some(origin) = mirrored(mirror)? else {
             if !copies_all(&row)? {

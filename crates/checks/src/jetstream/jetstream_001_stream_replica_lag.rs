@@ -93,8 +93,9 @@ impl RowCheck for StreamReplicaLag {
             _ => {
                 let severity = if is_passing { Severity::Info } else { Severity::Warning };
                 let limit = format!("threshold {}", number(most));
-                Late::judge(late, stream, (severity, "lagging", &limit))
-                    .map(|outcome| outcome.same_as("JETSTREAM_022"))
+                Late::judge(late, stream, (severity, "lagging", &limit)).map(|outcome| {
+                    outcome.same_as("JETSTREAM_022").explained_by("OPT_SYS_007", stream.subject())
+                })
             }
         }
     }

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Consumer, Stream, consumer, stream};
+use nats_hindsight_model::rows::tables::{
+    Consumer, JetStream, Stream, consumer, jetstream, stream,
+};
 use smol_str::SmolStr;
 
 use crate::check::Check;
@@ -32,11 +34,18 @@ struct StreamConsumerLimit;
 impl RowCheck for StreamConsumerLimit {
     type Table = Stream;
     type Past = Open;
-    const COLUMNS: &'static [&'static Declared] =
-        &[stream::MAX_CONSUMERS.declared(), consumer::NAME.declared()];
+    const COLUMNS: &'static [&'static Declared] = &[
+        stream::MAX_CONSUMERS.declared(),
+        consumer::NAME.declared(),
+        jetstream::DEFAULT_MAX_CONSUMERS.declared(),
+    ];
 
     fn judge(stream: &Seen<'_, Stream>, open: &mut Open, at: &Judging<'_>) -> Judged {
-        let most = stream.any_row()?.get(stream::MAX_CONSUMERS)?;
+        let row = stream.any_row()?;
+        let most = match row.get(stream::MAX_CONSUMERS)? {
+            own @ 1.. => own,
+            _ => row.above::<JetStream>().get(jetstream::DEFAULT_MAX_CONSUMERS)?,
+        };
         if most <= 0 {
             *open = Open::default();
             return Ok(Outcome::NotApplicable);

@@ -5,7 +5,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
-use crate::report::Severity;
+use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
@@ -63,7 +63,7 @@ impl RowCheck for JsStoragePromised {
             let taken = format!("{} % of max_file_store {how} ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::HAVE, format!("{left} file storage left for new streams"), step)
                 .run(Command::new("nats server report jetstream --host={server}"))
-                .detail(taken.as_str())
+                .detail(taken.as_str()).explained_by("OPT_COST_005", Subject::clone(server.subject()))
                 .afterwards(Phrase::from("to find the cause, check which streams were created or grew on ").subject())
                 .same_as("JETSTREAM_016");
             let summary = format!("the server has {taken}; a stream whose max_bytes exceeds the rest cannot be placed there");

@@ -1,6 +1,6 @@
 //! `JETSTREAM_014`: the replicas of a stream have diverged.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use nats_hindsight_model::rows::tables::{Peer, Stream, StreamPeer, stream};
 use nats_hindsight_model::rows::{Declared, Row};
@@ -23,10 +23,13 @@ pub(super) static CHECK: Check = Check {
     ..ON_STREAMS
 };
 
+/// Fewest deletes by which replicas of a work queue or interest stream differ. Fewer may be acks on their way.
+const IN_FLIGHT: i128 = 5;
+
 struct ReplicaDivergence;
 
-/// The replicas that differed in the epoch before.
-type Different = BTreeSet<SmolStr>;
+/// The replicas that differ, each with how many more deletes it has than the leader.
+type Different = BTreeMap<SmolStr, i128>;
 
 impl RowCheck for ReplicaDivergence {
     type Table = Stream;
@@ -41,26 +44,39 @@ impl RowCheck for ReplicaDivergence {
 
     fn judge(stream: &Seen<'_, Stream>, before: &mut Different, _: &Judging<'_>) -> Judged {
         let leader = stream.row()?;
-        // Elsewhere replicas delete a message when they learn that it was read.
-        if leader.get(stream::RETENTION)? != "limits"
-            || leader.below::<StreamPeer>().next().is_none()
-        {
+        if leader.below::<StreamPeer>().next().is_none() {
             return Ok(Outcome::NotApplicable);
         }
         let (now, hidden) = different(stream, &leader)?;
-        let lasting = now.intersection(before).next().cloned();
-        let is_new = !now.is_empty();
+        // Other streams delete a message when a replica learns that it was read, so their differences come and go.
+        let is_limited = leader.get(stream::RETENTION)? == "limits";
+        let is_lasting = |(name, by): &(&SmolStr, &i128)| {
+            before
+                .get(*name)
+                .is_some_and(|was| is_limited || (was == *by && was.abs() >= IN_FLIGHT))
+        };
+        let lasting = now.iter().find(is_lasting).map(|(name, _)| name.clone());
+        let is_new = now.values().any(|by| is_limited || by.abs() >= IN_FLIGHT);
         *before = now;
         let Some(server) = lasting else {
-            let hidden = if is_new { Some(Reason::Contradiction.into()) } else { hidden };
+            let hidden = if is_new {
+                Some(if is_limited { Reason::Contradiction } else { Reason::HistoryShort }.into())
+            } else {
+                hidden
+            };
             return hidden.map_or(Ok(Outcome::Ok), Err);
         };
         let step = Phrase::from("compare the replicas of ")
             .subject()
             .text(" to find the one that is missing messages");
-        let own = stream.of_server(&server).and_then(|row| deleted(&row.ok()?).ok()).unwrap_or(0);
-        let (own, of_leader) =
-            (quantity(own, "deleted message", "deleted messages"), number(deleted(&leader)?));
+        let own = stream
+            .of_server(&server)
+            .and_then(|row| interior_deletes(&row.ok()?).ok())
+            .unwrap_or(0);
+        let (own, of_leader) = (
+            quantity(own, "deleted message", "deleted messages"),
+            number(interior_deletes(&leader)?),
+        );
         let claim = Claim::new(Verb::HAVE, Phrase::from("a diverged replica on ").name(&server), step)
             .run(Command::new("nats server stream-check --stream={stream}"))
             .then("back up the stream, then rebuild the incomplete replica as `hindsight explain JETSTREAM_013` describes")
@@ -71,7 +87,7 @@ impl RowCheck for ReplicaDivergence {
             "the replica on {server} is current and has the leader's last sequence, but it has {own} where the leader has {of_leader}"
         );
         let columns = [stream::MESSAGES.declared(), stream::FIRST_SEQ.declared()];
-        let servers: Vec<&str> = before.iter().map(SmolStr::as_str).collect();
+        let servers: Vec<&str> = before.keys().map(SmolStr::as_str).collect();
         Bad::new(Severity::Warning, claim, summary)
             .detail("servers", servers)
             .facts(stream.facts_of(&server, &columns))
@@ -85,7 +101,7 @@ fn different(
     stream: &Seen<'_, Stream>,
     leader: &Row<'_, Stream>,
 ) -> Result<(Different, Option<Hidden>), Hidden> {
-    let (last, deleted) = (leader.get(stream::LAST_SEQ)?, deleted(leader)?);
+    let (last, deleted) = (leader.get(stream::LAST_SEQ)?, interior_deletes(leader)?);
     let (mut all, mut hidden) = (Different::new(), None);
     for peer in leader.below::<StreamPeer>() {
         let name = peer.get(StreamPeer::NAME)?;
@@ -94,8 +110,11 @@ fn different(
             continue;
         };
         let is_current = peer.get(StreamPeer::CURRENT)? && row.get(stream::LAST_SEQ)? == last;
-        if is_current && self::deleted(&row)? != deleted {
-            all.insert(name);
+        let by = i128::from(interior_deletes(&row)?) - i128::from(deleted);
+        let is_comparable = leader.get(stream::RETENTION)? == "limits"
+            || row.get(stream::FIRST_SEQ)? == leader.get(stream::FIRST_SEQ)?;
+        if is_current && is_comparable && by != 0 {
+            all.insert(name, by);
         }
     }
     Ok((all, hidden))
@@ -103,7 +122,7 @@ fn different(
 
 /// How many messages between the first and the last one are missing. Each replica deletes the oldest
 /// ones by its own clock, so their number alone differs all the time.
-fn deleted(row: &Row<'_, Stream>) -> Result<u64, Hidden> {
+pub(crate) fn interior_deletes(row: &Row<'_, Stream>) -> Result<u64, Hidden> {
     let (first, last) = (row.get(stream::FIRST_SEQ)?, row.get(stream::LAST_SEQ)?);
     Ok(last.saturating_add(1).saturating_sub(first).saturating_sub(row.get(stream::MESSAGES)?))
 }

@@ -7,6 +7,9 @@ mod hint_009_stream_went_back;
 mod hint_010_mirror_not_following;
 mod hint_011_monitor_metadata_ineffective;
 mod hint_017_stream_under_replicated;
+mod hint_021_stranded_work;
+mod hint_024_streams_vanished;
+mod hint_027_consumers_pile_up;
 mod jetstream_001_stream_replica_lag;
 mod jetstream_002_high_subject_cardinality;
 mod jetstream_003_stream_message_limit;
@@ -31,9 +34,14 @@ mod jetstream_022_peer_lag_critical;
 mod jetstream_023_peer_seen_critical;
 mod jetstream_024_message_count;
 mod jetstream_025_subject_count;
+mod kept;
 mod late;
 mod limit;
 mod origin;
+mod sourcing;
+
+pub(crate) use jetstream_014_replica_divergence::interior_deletes;
+pub(crate) use kept::needed_level;
 
 use crate::check::Check;
 
@@ -44,6 +52,9 @@ pub const CHECKS: &[&Check] = &[
     &hint_010_mirror_not_following::CHECK,
     &hint_011_monitor_metadata_ineffective::CHECK,
     &hint_017_stream_under_replicated::CHECK,
+    &hint_021_stranded_work::CHECK,
+    &hint_024_streams_vanished::CHECK,
+    &hint_027_consumers_pile_up::CHECK,
     &jetstream_001_stream_replica_lag::CHECK,
     &jetstream_002_high_subject_cardinality::CHECK,
     &jetstream_003_stream_message_limit::CHECK,

@@ -175,7 +175,7 @@ impl Attendance {
     }
 
     /// The version of a server that answered.
-    pub(super) fn version(&self, server: &str) -> Option<&SmolStr> {
+    pub(crate) fn version(&self, server: &str) -> Option<&SmolStr> {
         self.answered.get(server)?.version.as_ref()
     }
 

@@ -1,5 +1,6 @@
 //! Consumers, by the row of their leader. It is often another server than that of the stream.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -58,10 +59,64 @@ pub(crate) fn is_idle(row: &Row<'_, Consumer>, for_ms: i64) -> bool {
     idle_ms(row).is_some_and(|idle| idle >= for_ms)
 }
 
+impl<'a> Seen<'a, Stream> {
+    /// The rows of its consumers, each from its leader. The check has to declare `consumer_count` of streams.
+    pub(crate) fn consumers(&self) -> Result<Vec<(&'a ToldRow, Row<'a, Consumer>)>, Hidden> {
+        let (mut all, mut followed) = (Vec::new(), BTreeSet::new());
+        if let Some(hidden) = self.replicas().1 {
+            return Err(hidden);
+        }
+        for told in &self.context().told {
+            let replica = told.read::<Stream>()?;
+            if replica.below::<Consumer>().next().is_none() && replica.get(stream::CONSUMERS)? > 0 {
+                return Err(Reason::NotAsked.into());
+            }
+            for row in replica.below::<Consumer>() {
+                if configured(&row) < 2 || row.text(consumer::LEADER) == Some(&told.server) {
+                    all.push((told, row));
+                } else {
+                    followed.extend(row.text(consumer::NAME));
+                }
+            }
+        }
+        all.sort_by_key(|(_, row)| row.text(consumer::NAME));
+        all.dedup_by_key(|(_, row)| row.text(consumer::NAME));
+        let is_led = |name: &SmolStr| {
+            all.binary_search_by_key(&Some(name), |(_, row)| row.text(consumer::NAME)).is_ok()
+        };
+        if followed.into_iter().all(is_led) { Ok(all) } else { Err(Reason::Electing.into()) }
+    }
+
+    /// Whether it has fewer consumers than this, which is quicker to know than which they are.
+    pub(crate) fn has_fewer_consumers(&self, than: u64) -> Result<bool, Hidden> {
+        let rows = || {
+            self.context()
+                .told
+                .iter()
+                .map(|told| Ok(told.read::<Stream>()?.get(stream::CONSUMERS)?))
+        };
+        let at_most = rows().try_fold(0_u64, |sum, count: Result<u64, Hidden>| {
+            count.map(|it| sum.saturating_add(it))
+        })?;
+        let is_whole = self.context().told.len() >= self.context().members.len();
+        self.row().map(|_| is_whole && at_most < than)
+    }
+}
+
 impl<'a> Seen<'a, Consumer> {
     /// The row of the leader of its stream.
     pub(crate) fn stream(&self) -> Result<Row<'a, Stream>, Hidden> {
         self.context().stream.as_ref().map_err(Hidden::clone).and_then(ToldRow::read)
+    }
+
+    /// Whether one reply of a server has both it and the only replica of its stream. Output of the `nats` tool is
+    /// joined into such a reply from several moments, but has no `config` of the server.
+    pub(crate) fn is_told_with_stream(&self) -> bool {
+        let is_alone = self
+            .stream()
+            .is_ok_and(|row| row.get(stream::REPLICAS).is_ok_and(|replicas| replicas < 2));
+        is_alone
+            && self.row().is_ok_and(|row| row.above::<JetStream>().get(jetstream::CONFIG).is_ok())
     }
 
     /// Its stream.
@@ -86,6 +141,8 @@ pub(crate) struct OfStream {
     members: Vec<SmolStr>,
     /// How many replicas it should have.
     configured: u64,
+    /// Its Raft group, as any of its servers names it.
+    pub(super) group: Option<SmolStr>,
 }
 
 /// The row of a replica: the name of its consumer, and the server that tells it.
@@ -118,6 +175,7 @@ impl Entity for Consumer {
                 stream: Err(Reason::ServerSilent.into()),
                 members: Vec::new(),
                 configured: 0,
+                group: None,
             },
         };
         silent(view).into_iter().map(entry).collect()
@@ -202,7 +260,8 @@ fn entry(
     members.sort();
     members.dedup();
     let row = speaker(&candidates, configured, attendance);
-    let context = OfStream { stream: stream.told().cloned(), members, configured };
+    let group = rows.iter().find_map(|(_, _, row)| row.text(consumer::GROUP)).cloned();
+    let context = OfStream { stream: stream.told().cloned(), members, configured, group };
     Some(Entry { subject: Arc::new(subject(stream.subject(), rows.first()?.0)?), row, context })
 }
 

@@ -108,6 +108,11 @@ impl ToldRow {
         self.row.row().ok_or_else(|| Reason::FieldUnseen.into())
     }
 
+    /// Whether its reply came without an envelope.
+    pub(crate) fn is_bare(&self) -> bool {
+        self.bare
+    }
+
     /// The name of the server.
     pub(crate) fn server(&self) -> &SmolStr {
         &self.server
@@ -144,7 +149,7 @@ pub(crate) struct Entries<T: Entity> {
 }
 
 impl<T: Entity> Entries<T> {
-    pub(super) fn of(view: &View<'_>) -> Self {
+    pub(crate) fn of(view: &View<'_>) -> Self {
         let attendance = view.shared(|| Attendance::of(view));
         let mut all = T::entries(view, &attendance);
         all.extend(T::entries_of_silent(view));
@@ -157,10 +162,23 @@ impl<T: Entity> Entries<T> {
         let silent = all.extract_if(.., hides_others);
         let silent: Vec<_> =
             silent.filter_map(|entry| Some((entry.subject, entry.row.err()?.reason))).collect();
-        let is_told = T::KIND.endpoint() != Endpoint::JSZ || are_streams_told(view);
+        let is_told = ![Endpoint::JSZ, Endpoint::RAFTZ].contains(&T::KIND.endpoint())
+            || are_streams_told(view);
         let subjects = all.iter().map(|entry| Arc::clone(&entry.subject)).collect();
         let incomplete = !is_told || !silent.is_empty();
         Self { all, subjects, incomplete, silent, untold: T::untold(view), attendance }
+    }
+
+    /// Streams or consumers for a check that also declares other endpoints. With only those of the checks on streams,
+    /// they are joined once for all.
+    pub(crate) fn of_streams(view: &View<'_>) -> Arc<Self> {
+        let view = view.only(&[&[Endpoint::JSZ], super::stream::ENRICHING].concat());
+        view.shared(|| Self::of(&view))
+    }
+
+    /// Whether every server that may have a subject told its rows.
+    pub(crate) const fn is_complete(&self) -> bool {
+        !self.incomplete
     }
 
     /// How many subjects there are.
@@ -169,12 +187,12 @@ impl<T: Entity> Entries<T> {
     }
 
     /// All subjects, in order.
-    pub(super) fn iter(&self) -> impl Iterator<Item = Seen<'_, T>> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = Seen<'_, T>> {
         self.iter_after(&history::NONE)
     }
 
     /// All subjects, in order, with what earlier epochs told.
-    pub(super) fn iter_after<'a>(
+    pub(crate) fn iter_after<'a>(
         &'a self,
         history: &'a History,
     ) -> impl Iterator<Item = Seen<'a, T>> {

@@ -20,7 +20,7 @@ pub(crate) struct History {
 pub(super) static NONE: History = History { names: BTreeSet::new(), away: BTreeSet::new() };
 
 impl History {
-    pub(super) fn next_epoch(&mut self, attendance: &Attendance) {
+    pub(crate) fn next_epoch(&mut self, attendance: &Attendance) {
         // Both are in order, and mostly the same.
         let mut known = self.names.iter();
         if !attendance.names().all(|name| known.any(|other| other == name)) {

@@ -43,7 +43,17 @@ impl<'a, T: Table> Link<'a, T> {
 
     /// Cites the value in a column under a name.
     pub(crate) fn fact(&self, name: &'static str, column: &'static Declared) -> Fact {
-        let reply = Citation::data(self.row.endpoint(), self.server, self.bare);
-        reply.fact(name, self.row.cell(column).to_json(), self.row.path_of(column))
+        self.fact_below(name, &self.row, column)
+    }
+
+    /// The same for a row below it.
+    pub(crate) fn fact_below<U: Table>(
+        &self,
+        name: &'static str,
+        row: &Row<'_, U>,
+        column: &'static Declared,
+    ) -> Fact {
+        let reply = Citation::data(row.endpoint(), self.server, self.bare);
+        reply.fact(name, row.cell(column).to_json(), row.path_of(column))
     }
 }

@@ -33,7 +33,7 @@ const ENRICHING: &[Endpoint] =
     &[Endpoint::VARZ, Endpoint::STATSZ, Endpoint::ROUTEZ, Endpoint::EVENTS, Endpoint::RAFTZ];
 
 /// Name of the group among those of the system account.
-const META: &str = "_meta_";
+pub(super) const META: &str = "_meta_";
 
 /// What is known of a meta group besides the row of its leader.
 pub(crate) struct Membership {

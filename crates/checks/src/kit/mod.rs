@@ -8,6 +8,8 @@
 //! | `entries` | every subject that should have a row, and the row that speaks for it |
 //! | `server`, `account`, `gateway`, `leaf`, `stream`, `consumer`, `meta` | these subjects in each table |
 //! | `jetstream_account`, `account_counters` | accounts with JetStream and their streams; what servers count per account |
+//! | `raft` | the Raft groups of streams, consumers and the meta group |
+//! | `folds` | a long time in a few numbers: still, always, share and rising |
 //! | `cluster`, `routes` | the servers of a cluster together, and the routes between them |
 //! | `clients`, `account_clients`, `user` | the open connections of a server, of an account and of a user |
 //! | `ended` | closed connections, and why they ended |
@@ -26,6 +28,7 @@ mod counter;
 mod ended;
 mod entries;
 mod expiry;
+mod folds;
 mod gateway;
 mod group;
 mod hidden;
@@ -43,6 +46,7 @@ mod process;
 mod programs;
 mod quorum;
 mod quorum_findings;
+mod raft;
 mod routes;
 mod rows;
 mod server;
@@ -55,6 +59,7 @@ use nats_hindsight_model::rows::Declared;
 
 pub(crate) use account::{ON_ACCOUNTS, details as account_details, names as account_names};
 pub(crate) use account_clients::AccountClients;
+pub(crate) use account_counters::{Counted, ON_ACCOUNT_TRAFFIC};
 pub(crate) use attendance::YOUNG;
 pub(crate) use clients::{Client, ClientLists};
 pub(crate) use cluster::{
@@ -67,9 +72,11 @@ pub(crate) use counter::{Counter, HOUR_MS, PER_HOUR, Trouble};
 pub(crate) use ended::Ended;
 pub(crate) use entries::{Entity, Entries, Seen, ToldRow};
 pub(crate) use expiry::{CRITICAL_WITHIN, EXPIRING_WITHIN, URGENT_WITHIN, urgency, valid_until};
+pub(crate) use folds::{Always, Grown, Rise, Rising, Share, Still};
 pub(crate) use gateway::ON_GATEWAYS;
 pub(crate) use group::{Grouped, Silent};
 pub(crate) use hidden::Hidden;
+pub(crate) use history::History;
 pub(crate) use identity::Identity;
 pub(crate) use jetstream_account::{Domain, ON_JETSTREAM_ACCOUNTS};
 pub(crate) use leaf::ON_LEAFS;
@@ -77,16 +84,19 @@ pub(crate) use level::{Level, Open};
 pub(crate) use link::Link;
 pub(crate) use member::SILENT_AFTER;
 pub(crate) use meta::{MetaMember, ON_META_GROUPS};
-pub(crate) use outcome::{Bad, Judged, Outcome, report};
+pub(crate) use outcome::{Bad, Gain, Judged, Outcome, report};
 pub(crate) use process::scan_processes;
 pub(crate) use programs::{Measured, Programs, client_named};
 pub(crate) use quorum::{Lead, lost_quorum, quorum, silent_member};
 pub(crate) use quorum_findings::{explained, silence};
+pub(crate) use raft::ON_RAFT_GROUPS;
 pub(crate) use routes::{Mesh, ON_ROUTES, Pair, RouteCheck, scan_routes};
 pub(crate) use rows::{scan, scan_both};
-pub(crate) use server::{ON_CLIENTS, ON_HEALTH, ON_SERVER_LOAD, ON_SERVERS, neighbours};
-pub(crate) use stream::{ON_STREAMS, member_count};
-pub(crate) use user::{Login, ON_USERS, UserCheck, scan_users};
+pub(crate) use server::{
+    ON_CLIENTS, ON_HEALTH, ON_SERVER_LOAD, ON_SERVER_STREAMS, ON_SERVERS, neighbours,
+};
+pub(crate) use stream::{ON_STREAMS, is_store, member_count, stored_bytes};
+pub(crate) use user::{Joined as Users, Login, ON_USERS, USER_COLUMNS, UserCheck, scan_users};
 
 use crate::report::Subject;
 use crate::verdict::Judging;

@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use jiff::Timestamp;
 use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::Declared;
 use serde_json::{Map, Value};
 use smol_str::SmolStr;
 
 use super::hidden::Hidden;
-use crate::report::{Severity, Subject};
+use crate::report::{Severity, Subject, rfc3339};
 use crate::verdict::{Claim, Fact, FindingDraft, Judging};
 
 /// The verdict on a row, or why there is none.
@@ -26,6 +27,14 @@ pub(crate) enum Outcome {
 }
 
 impl Outcome {
+    /// Names a finding that explains this one, if it is a finding.
+    pub(crate) fn explained_by(self, code: &'static str, subject: &Subject) -> Self {
+        match self {
+            Self::Bad(bad) => Self::Bad(Box::new(bad.explained_by(Some((code, subject.clone()))))),
+            other => other,
+        }
+    }
+
     /// Names a check whose finding about the same subject stands for this one, if it is a finding.
     pub(crate) fn same_as(self, code: &'static str) -> Self {
         match self {
@@ -66,7 +75,25 @@ pub(crate) struct Bad {
     members: BTreeSet<SmolStr>,
 }
 
+/// The unit of what acting on a finding would gain.
+#[derive(Clone, Copy)]
+pub(crate) enum Gain {
+    Bytes,
+    Memory,
+    AtRisk,
+    Reserved,
+    Traffic,
+    Servers,
+    Consumers,
+    Connections,
+}
+
 impl Bad {
+    /// A finding whose claim says all that there is to say.
+    pub(crate) fn of(severity: Severity, claim: Claim) -> Self {
+        Self::new(severity, claim, "")
+    }
+
     /// What is wrong, and one sentence that may say more than the claim.
     pub(crate) fn new(severity: Severity, claim: Claim, summary: impl Into<String>) -> Self {
         Self {
@@ -119,6 +146,26 @@ impl Bad {
     pub(crate) fn detail(mut self, name: &str, value: impl Into<Value>) -> Self {
         self.details.insert(name.to_owned(), value.into());
         self
+    }
+
+    /// What acting on it would gain. Advice is ranked by this.
+    pub(crate) fn gain(self, amount: u64, unit: Gain) -> Self {
+        let unit = match unit {
+            Gain::Bytes => "bytes",
+            Gain::Memory => "bytes_in_memory",
+            Gain::AtRisk => "bytes_at_risk",
+            Gain::Reserved => "bytes_reserved",
+            Gain::Traffic => "bytes_per_second",
+            Gain::Servers => "servers",
+            Gain::Consumers => "consumers",
+            Gain::Connections => "connections",
+        };
+        self.detail("gain", amount).detail("gain_unit", unit)
+    }
+
+    /// When it began, if that was before the epoch in which it became a finding.
+    pub(crate) fn since(self, time: Timestamp) -> Self {
+        self.detail("since", rfc3339(time))
     }
 
     /// Cites these columns only.

@@ -8,9 +8,10 @@ use nats_hindsight_model::census::{Census, SERVER_ENDPOINTS};
 use nats_hindsight_model::epoch::{AccountzRecord, ToldReply};
 use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::{
-    ClosedPage, ConnectionPage, Gateways, Health, JetStream, Server, server,
+    Account, ClosedPage, ConnectionPage, Gateways, Health, JetStream, Leaf, LeafList, Route,
+    Routing, Server, Stream, server,
 };
-use nats_hindsight_model::rows::{Column, Declared, Row, Table};
+use nats_hindsight_model::rows::{Cell, Column, Declared, Row, Table};
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
@@ -41,6 +42,10 @@ pub(crate) const ON_SERVERS: Check = Check {
 /// What checks declare that only need what a server uses and counts: STATSZ has that, too.
 pub(crate) const ON_SERVER_LOAD: Check =
     Check { required: &[&[Endpoint::VARZ, Endpoint::STATSZ]], ..ON_SERVERS };
+
+/// What checks on the streams that a server keeps declare. Their columns include `server::JETSTREAM`.
+pub(crate) const ON_SERVER_STREAMS: Check =
+    Check { required: &[&[Endpoint::VARZ], &[Endpoint::JSZ]], ..ON_SERVERS };
 
 /// What all checks on the health of servers declare.
 pub(crate) const ON_HEALTH: Check = Check { required: &[&[Endpoint::HEALTHZ]], ..ON_SERVERS };
@@ -77,8 +82,14 @@ pub(crate) struct Process {
     pub(crate) accounts: Option<Arc<AccountzRecord>>,
     /// Whether any server listed its accounts.
     pub(crate) accounts_asked: bool,
-    /// What it tells of JetStream.
-    jetstream: Option<ToldRow>,
+    /// The pages of what it tells of JetStream.
+    jetstream: Vec<ToldRow>,
+    /// Why these may lack streams.
+    unlisted: Option<Reason>,
+    /// Its routes, or why it does not tell them.
+    routes: Option<Result<ToldRow, Reason>>,
+    /// The same for its leafnode connections.
+    leafs: Option<Result<ToldRow, Reason>>,
 }
 
 impl<'a, T: Entity<Context = Process>> Seen<'a, T> {
@@ -135,15 +146,51 @@ impl<'a> Seen<'a, Server> {
 
     /// What the same server tells of its JetStream.
     pub(crate) fn jetstream(&self) -> Result<Row<'a, JetStream>, Hidden> {
-        let told = self.context().jetstream.as_ref();
+        let told = self.context().jetstream.last();
         told.map_or(Err(Reason::ServerSilent.into()), ToldRow::read)
     }
 
     /// Cites what it tells of its JetStream.
     pub(crate) fn facts_of_jetstream(&self, columns: &[&'static Declared]) -> Vec<Fact> {
-        let row = self.jetstream().ok().zip(self.context().jetstream.as_ref());
+        let row = self.jetstream().ok().zip(self.context().jetstream.last());
         let facts = row.map(|(row, told)| cite(&row, (told, Endpoint::JSZ), columns));
         facts.into_iter().flatten().map(|(_, fact)| fact).collect()
+    }
+
+    /// Whether it runs JetStream. The check has to declare the column `jetstream`.
+    pub(crate) fn has_jetstream(&self) -> Result<bool, Hidden> {
+        Ok(*self.row()?.cell(server::JETSTREAM.declared()) != Cell::Absent)
+    }
+
+    /// The replicas of streams that it keeps, each with its reply. It fails if there may be others.
+    pub(crate) fn replicas(
+        &self,
+    ) -> Result<impl Iterator<Item = (&'a ToldRow, Row<'a, Stream>)> + use<'a>, Hidden> {
+        let process = self.context();
+        if let (true, Some(reason)) = (self.has_jetstream()?, process.unlisted) {
+            return Err(reason.into());
+        }
+        let pages = process
+            .jetstream
+            .iter()
+            .filter_map(|told| Some((told, told.read::<JetStream>().ok()?)));
+        Ok(pages.flat_map(|(told, page)| {
+            let streams = page.below::<Account>().flat_map(|account| account.below::<Stream>());
+            streams.map(move |row| (told, row))
+        }))
+    }
+
+    /// Its routes, and the reply that lists them.
+    pub(crate) fn routes(
+        &self,
+    ) -> Result<(&'a ToldRow, impl Iterator<Item = Row<'a, Route>> + use<'a>), Hidden> {
+        let told = reply(self.context().routes.as_ref())?;
+        Ok((told, told.read::<Routing>()?.below()))
+    }
+
+    /// Its leafnode connections.
+    pub(crate) fn leafs(&self) -> Result<impl Iterator<Item = Row<'a, Leaf>> + use<'a>, Hidden> {
+        Ok(reply(self.context().leafs.as_ref())?.read::<LeafList>()?.below())
     }
 
     /// The same row from STATSZ.
@@ -198,6 +245,9 @@ fn of_servers<T: Entity<Context = Process>>(view: &View<'_>) -> Vec<Entry<T>> {
     let closed_unheard = Err(unheard(view, &Endpoint::CONNZ_CLOSED));
     let mut gateways = told(&census, view.replies::<Gateways>());
     let mut jetstream = told(&census, view.replies::<JetStream>());
+    let (mut routes, mut leafs) =
+        (told(&census, view.replies::<Routing>()), told(&census, view.replies::<LeafList>()));
+    let (unlisted, no_jsz) = (super::stream::unlisted(view), unheard(view, &Endpoint::JSZ));
     let domains: BTreeMap<&SmolStr, &SmolStr> = view
         .sightings()
         .filter_map(|sighting| Some((&sighting.server.id, sighting.server.domain.as_ref()?)))
@@ -221,7 +271,17 @@ fn of_servers<T: Entity<Context = Process>>(view: &View<'_>) -> Vec<Entry<T>> {
             gateways: last(gateways.remove(id.as_str())),
             accounts: accounts.get(id).copied().cloned(),
             accounts_asked: !accounts.is_empty(),
-            jetstream: last(jetstream.remove(id.as_str())),
+            unlisted: unlisted
+                .get(id)
+                .copied()
+                .or((!jetstream.contains_key(id.as_str())).then_some(no_jsz)),
+            jetstream: jetstream.remove(id.as_str()).unwrap_or_default(),
+            routes: Some(
+                last(routes.remove(id.as_str())).ok_or_else(|| unheard(view, &Endpoint::ROUTEZ)),
+            ),
+            leafs: Some(
+                last(leafs.remove(id.as_str())).ok_or_else(|| unheard(view, &Endpoint::LEAFZ)),
+            ),
         },
     });
     let answered: Vec<Entry<T>> = answered.collect();
@@ -232,6 +292,10 @@ fn of_servers<T: Entity<Context = Process>>(view: &View<'_>) -> Vec<Entry<T>> {
     });
     // The rows of a subject that answers come first, and the first one counts.
     answered.into_iter().chain(silent).collect()
+}
+
+fn reply(told: Option<&Result<ToldRow, Reason>>) -> Result<&ToldRow, Reason> {
+    told.ok_or(Reason::ServerSilent)?.as_ref().map_err(|reason| *reason)
 }
 
 fn last(rows: Option<Vec<ToldRow>>) -> Option<ToldRow> {

@@ -1,6 +1,6 @@
 //! Streams, by the row of their leader.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use jiff::Timestamp;
@@ -9,6 +9,7 @@ use nats_hindsight_model::rows::tables::{JetStream, Peer, Stream, StreamPeer, st
 use nats_hindsight_model::rows::{Cell, Column, Declared, Row, Table, Value as _};
 use nats_hindsight_model::streams::{self, StreamKey};
 use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_snapshot::lines::{CaptureLine, Status};
 use smol_str::SmolStr;
 
 use super::attendance::Attendance;
@@ -40,6 +41,16 @@ pub(crate) const ON_STREAMS: Check = Check {
     scan: Scan::Epoch(|_, _| ()),
     page: "",
 };
+
+/// Whether a stream holds a key-value bucket, an object store or the state of MQTT.
+pub(crate) fn is_store(name: &str) -> bool {
+    ["KV_", "OBJ_", "$MQTT_"].iter().any(|of| name.starts_with(of))
+}
+
+/// The bytes of a stream on all its replicas.
+pub(crate) fn stored_bytes(row: &Row<'_, Stream>) -> Result<u64, Hidden> {
+    Ok(row.get(stream::BYTES)?.saturating_mul(row.get(stream::REPLICAS)?))
+}
 
 impl<'a> Seen<'a, Stream> {
     /// The row of the leader, or of any other server if the leader is not heard.
@@ -195,6 +206,23 @@ pub(super) fn silent(view: &View<'_>) -> BTreeSet<Subject> {
     let mut all: BTreeSet<Subject> = quiet.map(|(id, server)| seat_of(id, server)).collect();
     all.extend(silent_servers(view, &census));
     all
+}
+
+/// The servers whose JSZ may lack streams, by id, each with the reason.
+pub(super) fn unlisted(view: &View<'_>) -> BTreeMap<SmolStr, Reason> {
+    let without =
+        view.servers_without_streams().into_iter().map(|id| (id.into(), Reason::NotAsked));
+    let is_cut = |one: &&CaptureLine| {
+        one.endpoint == Endpoint::JSZ
+            && (one.cause().is_some() || matches!(one.status, Status::Partial | Status::TooLarge))
+    };
+    let (census, cut) = (view.census(), view.captures().filter(is_cut));
+    let cut: BTreeSet<&str> = cut.filter_map(|capture| capture.target.as_deref()).collect();
+    let cut = census.members().filter(|(id, server)| {
+        view.streams_beyond() > 0
+            || server.url.iter().chain([*id]).any(|target| cut.contains(target.as_str()))
+    });
+    without.chain(cut.map(|(id, _)| (id.clone(), Reason::ServerSilent))).collect()
 }
 
 impl Grouped for Stream {

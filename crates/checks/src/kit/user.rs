@@ -38,7 +38,7 @@ pub(crate) const fn scan_users<C: UserCheck>() -> Scan {
 }
 
 /// The columns that all checks on users read.
-const COLUMNS: &[&Declared] = &[
+pub(crate) const USER_COLUMNS: &[&Declared] = &[
     open::ID.declared(),
     open::KIND.declared(),
     open::PROTOCOL.declared(),
@@ -52,7 +52,7 @@ const COLUMNS: &[&Declared] = &[
 /// The connections of one user.
 pub(crate) struct Login {
     /// Name in its JWT.
-    name: Option<SmolStr>,
+    pub(crate) name: Option<SmolStr>,
     /// How many connections each program has, by its name and address.
     pub(crate) programs: BTreeMap<(SmolStr, SmolStr), u64>,
     /// How its connections speak: `nats`, `websocket` or `mqtt`.
@@ -84,16 +84,23 @@ impl Login {
 type Logins = BTreeMap<UserKey, Login>;
 
 /// The users of an epoch.
-struct Joined {
-    users: Logins,
+pub(crate) struct Joined {
+    pub(crate) users: Logins,
     /// All servers, each with the reason if its users are not known.
     servers: Vec<(Subject, Option<Reason>)>,
     /// Why users may have further connections.
-    hidden: Option<Hidden>,
+    pub(crate) hidden: Option<Hidden>,
 }
 
 impl Joined {
-    fn of(view: &View<'_>) -> Self {
+    /// A server is `ok` if its users are known.
+    pub(crate) fn report_servers(&self, out: &mut Judging<'_>) {
+        for (seat, reason) in &self.servers {
+            report(seat.clone(), reason.map_or(Ok(Outcome::Ok), |why| Err(why.into())), out);
+        }
+    }
+
+    pub(crate) fn of(view: &View<'_>) -> Self {
         let (mut users, mut servers) = (Logins::new(), Vec::new());
         for list in ClientLists::of(view).servers.iter() {
             let added =
@@ -175,18 +182,16 @@ impl<C: UserCheck> Follow for Users<C> {
     type Facts = Arc<Joined>;
     /// The users with a finding. They are remembered until their last connection ends.
     type State = BTreeSet<UserKey>;
-    const COLUMNS: &'static [&'static Declared] = COLUMNS;
+    const COLUMNS: &'static [&'static Declared] = USER_COLUMNS;
 
     fn observe(view: &View<'_>) -> Self::Facts {
         view.shared(|| Joined::of(view))
     }
 
     fn judge(found: &mut Self::State, joined: &Self::Facts, out: &mut Judging<'_>) {
-        let Joined { users, servers, hidden } = &**joined;
+        let Joined { users, hidden, .. } = &**joined;
         let if_all_listed = |outcome| hidden.clone().map_or(Ok(outcome), Err);
-        for (seat, reason) in servers {
-            report(seat.clone(), reason.map_or(Ok(Outcome::Ok), |why| Err(why.into())), out);
-        }
+        joined.report_servers(out);
         for (key, user) in users {
             if let Some(name) = &user.name {
                 out.name_user(&key.1, name);

@@ -1,5 +1,6 @@
 //! Checks about the group of servers that places streams and consumers.
 
+mod hint_028_renamed_peers;
 mod meta_001_meta_peer_offline;
 mod meta_002_meta_leader_disagreement;
 pub(crate) mod meta_003_meta_leader_flapping;
@@ -14,6 +15,7 @@ use crate::check::Check;
 
 /// The family.
 pub const CHECKS: &[&Check] = &[
+    &hint_028_renamed_peers::CHECK,
     &meta_001_meta_peer_offline::CHECK,
     &meta_002_meta_leader_disagreement::CHECK,
     &meta_003_meta_leader_flapping::CHECK,

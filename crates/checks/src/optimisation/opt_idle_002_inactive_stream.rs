@@ -6,8 +6,11 @@ use nats_hindsight_model::rows::tables::{
 };
 use nats_hindsight_model::rows::{Declared, Row};
 
+use super::account_of;
 use crate::check::Check;
-use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Gain, Judged, ON_STREAMS, Outcome, RowCheck, Seen, is_store, scan, stored_bytes,
+};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb, millis_between};
@@ -53,9 +56,7 @@ impl RowCheck for InactiveStream {
     ];
 
     fn judge(stream: &Seen<'_, Stream>, reads: &mut Reads, at: &Judging<'_>) -> Judged {
-        let name = stream.subject().short_name();
-        let is_store = ["KV_", "OBJ_", "$MQTT_"].iter().any(|of| name.starts_with(of));
-        if stream.get(stream::SEALED)? || is_store {
+        if stream.get(stream::SEALED)? || is_store(stream.subject().short_name()) {
             return Ok(Outcome::NotApplicable);
         }
         let (row, limit) = (stream.row()?, at.settings.millis(&IDLE_AFTER));
@@ -99,13 +100,15 @@ fn idle(stream: &Seen<'_, Stream>, last: Timestamp, idle_ms: i64) -> Judged {
     let origins = Some(&mirror).filter(|name| !name.is_empty()).into_iter().chain(sources.iter());
     let origins = origins.filter_map(|name| stream.sibling(None, name));
     let origins = origins.map(|origin| Subject::clone(origin.subject()));
-    let claim = claim.explained_by_any("OPT_IDLE_002", origins);
-    let gain = stream.get(stream::BYTES)?.saturating_mul(stream.get(stream::REPLICAS)?);
+    let claim = claim
+        .explained_by("OPT_IDLE_005", account_of(stream.subject()))
+        .explained_by_any("OPT_IDLE_002", origins);
+    let gain = stored_bytes(&stream.row()?)?;
     let since = last.strftime("%Y-%m-%d %H:%M:%S");
     let summary = format!(
         "the stream has received no message for {time}, since {since} UTC, and no consumer was seen to read from it"
     );
-    Bad::new(Severity::Info, claim, summary).detail("gain", gain).into()
+    Bad::new(Severity::Info, claim, summary).gain(gain, Gain::Bytes).into()
 }
 
 /// What consumers read from a stream.

@@ -4,7 +4,10 @@ use nats_hindsight_model::rows::tables::{Account, Stream, stream};
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Gain, Grouped as _, Judged, ON_STREAMS, Outcome, RowCheck, Seen, is_store, scan,
+    stored_bytes,
+};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 use crate::words;
@@ -39,9 +42,7 @@ impl RowCheck for StreamsWithoutLimits {
     ];
 
     fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
-        let name = stream.subject().short_name();
-        let is_store = ["KV_", "OBJ_", "$MQTT_"].iter().any(|of| name.starts_with(of));
-        if stream.get(stream::SEALED)? || is_store {
+        if stream.get(stream::SEALED)? || is_store(stream.subject().short_name()) {
             return Ok(Outcome::NotApplicable);
         }
         let limits = [
@@ -60,14 +61,18 @@ impl RowCheck for StreamsWithoutLimits {
         let claim = Claim::new(Verb::HAVE, "no retention limits", step)
             .run(Command::new("nats stream edit {stream} --max-age=30d --dry-run"))
             // An inactive stream does not grow, so limits are the lesser question.
-            .same_as("OPT_IDLE_002");
+            .same_as("OPT_IDLE_002")
+            .explained_by_any(
+                "HINT_023",
+                Stream::members(stream).iter().map(|name| stream.attendance().seat(name)),
+            );
         let until = until(&stream.row()?);
-        let gain = bytes.saturating_mul(stream.get(stream::REPLICAS)?);
+        let gain = stored_bytes(&stream.row()?)?;
         let summary = format!(
             "the stream has no max_age, max_bytes or max_msgs; it holds {} and can grow until {until}",
             words::bytes(bytes)
         );
-        Bad::new(Severity::Info, claim, summary).detail("gain", gain).into()
+        Bad::new(Severity::Info, claim, summary).gain(gain, Gain::Bytes).into()
     }
 }
 

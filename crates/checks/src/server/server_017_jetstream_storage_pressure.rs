@@ -5,7 +5,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
-use crate::report::Severity;
+use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
@@ -57,6 +57,7 @@ impl RowCheck for JetstreamStoragePressure {
                     "nats server request jetstream --name={server} --streams --config",
                 ))
                 .detail(reserved.as_str())
+                .explained_by("OPT_COST_005", Subject::clone(server.subject()))
                 .afterwards(
                     Phrase::from(
                         "to find the cause, check which streams with max_bytes were placed on ",

@@ -102,7 +102,12 @@ impl<'a> Store<'a> {
         match parsed {
             ParsedReply::Nothing => {}
             ParsedReply::Server(reply) => self.add_server_reply(line, &reply),
-            ParsedReply::Instance(id, reply) => self.add_instance_reply(line, id, reply),
+            ParsedReply::Instance(id, reply, work) => {
+                if !work.is_empty() {
+                    self.epoch.work.insert(id.clone(), work);
+                }
+                self.add_instance_reply(line, id, reply);
+            }
             ParsedReply::Unreadable(why) => self.add_malformed(line, &why),
         }
         self.limits.check(&mut self.epoch);

@@ -140,6 +140,19 @@ pub struct ServedEndpoint {
     pub errors: Option<u64>,
 }
 
+/// What `$SRV.STATS` says of the work of an endpoint besides its counts.
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct EndpointWork {
+    /// Name.
+    pub name: SmolStr,
+    /// Nanoseconds that all its requests took.
+    pub processing_time: Option<u64>,
+    /// The text of its last error. It stays after the errors have stopped.
+    pub last_error: Option<SmolStr>,
+}
+
 /// An event that a server published.
 #[derive(Clone, Debug)]
 pub struct EventRecord {

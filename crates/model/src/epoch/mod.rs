@@ -19,8 +19,8 @@ use nats_hindsight_snapshot::{Endpoint, Endpoints};
 use smol_str::SmolStr;
 
 pub use clients::{
-    ConnectionRecord, ConnzPage, Credential, Event, EventRecord, Expiry, InstanceReply, Leave,
-    ServedEndpoint, ServiceRecord,
+    ConnectionRecord, ConnzPage, Credential, EndpointWork, Event, EventRecord, Expiry,
+    InstanceReply, Leave, ServedEndpoint, ServiceRecord,
 };
 pub use servers::{
     AccountzRecord, LeafzRecord, PeerRecord, RoutezRecord, ServerIdentity, SettingsRecord,
@@ -77,6 +77,8 @@ pub struct Epoch {
     pub(crate) with_auth: BTreeSet<SmolStr>,
     /// Replies of service instances to any verb.
     pub services: Vec<ServiceRecord>,
+    /// The work of their endpoints, by the id of the instance.
+    pub(crate) work: BTreeMap<SmolStr, Vec<EndpointWork>>,
     /// Events that servers published, as far as checks read them.
     pub events: Vec<EventRecord>,
     /// The rows that checks read.
@@ -130,6 +132,7 @@ impl Epoch {
             owners: BTreeMap::new(),
             with_auth: BTreeSet::new(),
             services: Vec::new(),
+            work: BTreeMap::new(),
             events: Vec::new(),
             rows: Vec::new(),
             read: Endpoints::default(),

@@ -237,6 +237,13 @@ impl<'a> Tables<'a> {
         })
     }
 
+    /// The work of the endpoints of an instance, if `$SRV.STATS` is declared and has it.
+    pub fn work_of(&self, instance: &str) -> &'a [super::EndpointWork] {
+        let work =
+            self.epoch.work.get(instance).filter(|_| self.declares.contains(&Endpoint::SRV_STATS));
+        work.map_or(&[], Vec::as_slice)
+    }
+
     /// Replies of service instances to the declared verbs.
     pub fn services(&self) -> impl Iterator<Item = &'a ServiceRecord> + use<'a> {
         let declares = self.declares;

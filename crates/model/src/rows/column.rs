@@ -87,6 +87,8 @@ tables! {
     Gateways = "gateways": GATEWAYZ;
     /// The connection of a server to another cluster.
     OutboundGateways = "outbound-gateways": GATEWAYZ map "outbound_gateways" in Gateways;
+    /// An account on the connection of a server to another cluster.
+    GatewayAccounts = "gateway-accounts": GATEWAYZ list "accounts" in OutboundGateways;
     /// The leaf connections of a server.
     LeafLists = "leaf-lists": LEAFZ;
     /// A leaf connection. A leaf node has one for each account.

@@ -3,6 +3,7 @@
 //! All text is in the page, and shapes carry their colours as attributes, because many viewers block
 //! scripts and styles. Names are escaped by the template and never become addresses or markup.
 
+mod advice;
 mod axis;
 mod bars;
 mod changes;
@@ -29,6 +30,7 @@ use maud::{DOCTYPE, Markup, PreEscaped, html};
 use sha2::{Digest, Sha256};
 
 use crate::overview;
+pub use advice::advice;
 use axis::Axis;
 pub use changes::Changed;
 use nats_hindsight_analyzer::plain;
@@ -101,30 +103,36 @@ fn document(report: &Report, changes: &[Changed], room: &Room) -> Markup {
         [only] => format!("{}: {}", only.system, only.headline.says),
         several => overview::systems(several),
     };
-    let (style, script) = (compact(STYLE), compact(SCRIPT));
     let in_full = room.of(SYSTEMS);
+    let main = html! {
+        @if systems.len() != 1 { (head::systems(&systems, in_full)) }
+        @for (number, system) in systems.iter().take(in_full).enumerate() {
+            (section(&Page::new(report, system, number, room), changes))
+        }
+        (notes::problems(report))
+        (notes::made_from(report))
+    };
+    frame(&title, &main, &compact(SCRIPT))
+}
+
+/// A whole page around its content.
+fn frame(title: &str, main: &Markup, script: &str) -> Markup {
+    let style = compact(STYLE);
     html! {
         (DOCTYPE)
         html lang="en" {
             head {
                 meta charset="utf-8";
-                meta http-equiv="Content-Security-Policy" content=(policy(&style, &script));
+                meta http-equiv="Content-Security-Policy" content=(policy(&style, script));
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 meta name="color-scheme" content="light dark";
-                title { (plain::shown(&title)) }
+                title { (plain::shown(title)) }
                 style { (PreEscaped(&style)) }
             }
             body {
                 (shapes())
-                main {
-                    @if systems.len() != 1 { (head::systems(&systems, in_full)) }
-                    @for (number, system) in systems.iter().take(in_full).enumerate() {
-                        (section(&Page::new(report, system, number, room), changes))
-                    }
-                    (notes::problems(report))
-                    (notes::made_from(report))
-                }
-                script { (PreEscaped(&script)) }
+                main { (main) }
+                @if !script.is_empty() { script { (PreEscaped(script)) } }
             }
         }
     }

@@ -9,6 +9,7 @@ use super::inline::{in_full, name, prose, says};
 use crate::page::setting_in_words;
 use crate::{files, subject};
 use nats_hindsight_analyzer::plain;
+use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::{BlindSpot, CheckTotals, Report, SystemReport};
 use nats_hindsight_analyzer::words::{capital, count, epochs, first_of};
 
@@ -85,7 +86,7 @@ pub(super) fn checks(page: &Page<'_>) -> Markup {
 fn verdicts(check: &CheckTotals) -> String {
     let CheckTotals { code, ok, finding, unknown, .. } = check;
     match Outcome::of(check) {
-        Outcome::DidNotApply => (*code).to_owned(),
+        _ if ok + finding == 0 => (*code).to_owned(),
         Outcome::Passed => format!("{code} ({ok})"),
         _ => format!("{code} ({ok}/{finding}/{unknown})"),
     }
@@ -225,19 +226,29 @@ pub(super) fn made_from(report: &Report) -> Markup {
             dt { "Rules" } dd { code { (report.rules) } }
             @if !report.parameters.is_empty() {
                 dt { "Thresholds" }
-                dd { code { (plain::shown(&thresholds(report))) } }
+                dd {
+                    @let set = thresholds(report);
+                    "The defaults of " code { "hindsight explain" }
+                    @if !set.is_empty() { ", except " code { (plain::shown(&set)) } }
+                }
             }
         }
     };
     folded("Made from", &summary, &body)
 }
 
-/// `CLUSTER_001 factor=2 floor=512MiB; CLUSTER_003 assets=1000`.
+/// Those that differ from the defaults: `CLUSTER_001 factor=2 floor=512MiB; CLUSTER_003 assets=1000`.
 fn thresholds(report: &Report) -> String {
+    let rules = Rules::default();
     let mut by_check: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for (key, value) in &report.parameters {
         let (code, key) = key.split_once('.').unwrap_or(("", key));
-        by_check.entry(code).or_default().push(format!("{key}={}", setting_in_words(value)));
+        let (check, value) =
+            (rules.checks().iter().find(|check| check.code == code), setting_in_words(value));
+        let mut declared = check.into_iter().flat_map(|check| check.thresholds);
+        if !declared.any(|it| it.key == key && it.default.to_string() == value) {
+            by_check.entry(code).or_default().push(format!("{key}={value}"));
+        }
     }
     let all = by_check.iter().map(|(code, settings)| format!("{code} {}", settings.join(" ")));
     all.collect::<Vec<_>>().join("; ")

@@ -104,7 +104,7 @@ fn title_of_steps(headline: &Headline, story: &Story) -> &'static str {
     }
 }
 
-fn steps(steps: &[Step]) -> Markup {
+pub(super) fn steps(steps: &[Step]) -> Markup {
     html! {
         @if !steps.is_empty() {
             ol class="steps" { @for step in steps { li { (in_full(&step.says)) (command(&step.run)) } } }

@@ -1,5 +1,6 @@
 //! The report as text: 80 columns, the worst first, readable without colour.
 
+mod advice;
 mod canvas;
 mod checked;
 mod details;
@@ -22,6 +23,7 @@ mod timeline;
 
 use std::collections::BTreeMap;
 
+pub use advice::advice;
 pub use grid::grid;
 pub use overview::{first_screen, overview};
 pub use survey::survey;

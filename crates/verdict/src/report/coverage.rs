@@ -43,9 +43,9 @@ const TOO_EARLY: [&str; 2] = ["first_epoch", "history_short"];
 /// Reasons that a recording with more requests would cure.
 const NOT_ASKED: [&str; 2] = ["not_asked", "connections_selected"];
 
-/// Reasons that remain however complete the input is: only the collector times replies, and no endpoint
-/// says whether a server lets anonymous clients in.
-const NOT_RECORDABLE: [&str; 2] = ["clock_untimed", "login_unproven"];
+/// Reasons that remain however complete the input is: only the collector times replies, no endpoint
+/// says whether a server lets anonymous clients in, and the release data has a date.
+const NOT_RECORDABLE: [&str; 3] = ["clock_untimed", "login_unproven", "release_unknown"];
 
 /// Whether a reason tells of a gap in the recording. Nobody misses what nobody asked for.
 #[doc(hidden)]

@@ -8,6 +8,7 @@
 //! `cargo xtask docs` makes `docs/report.schema.json` from these types. The comments here are the
 //! descriptions there.
 
+mod advice;
 mod claim;
 mod command;
 mod coverage;
@@ -35,6 +36,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]
+pub use advice::{Family, Policy, Suggestion};
 pub use claim::Advice;
 pub use claim::{Certainty, Claim};
 pub use command::{Command, Invocation};

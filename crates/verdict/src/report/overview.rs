@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::advice::Suggestion;
 use super::claim::Certainty;
 use super::finding::Moment;
 use super::saved::word::{self, Word};
@@ -119,6 +120,9 @@ pub struct Line {
     pub until: Option<Moment>,
     /// What is known of each epoch: the worst of all subjects.
     pub marks: Vec<Mark>,
+    /// Present if its findings only say what could be better.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub advice: Option<Suggestion>,
 }
 
 /// Epochs of which the same is known: first epoch, last epoch, and `critical`, `warning`, `info`,

@@ -83,11 +83,13 @@ pub enum Reason {
     LoginUnproven,
     /// The verdict depends on digits that the `nats` tool did not print.
     Rounded,
+    /// The release of a server is newer than all that the release data knows.
+    ReleaseUnknown,
 }
 
 impl Reason {
     /// All of them.
-    pub const ALL: [Self; 39] = [
+    pub const ALL: [Self; 40] = [
         Self::NotSeen,
         Self::OutOfOrder,
         Self::CheckFailed,
@@ -127,6 +129,7 @@ impl Reason {
         Self::SharedUrl,
         Self::LoginUnproven,
         Self::Rounded,
+        Self::ReleaseUnknown,
     ];
 
     /// Stable name, as in the report.
@@ -171,6 +174,7 @@ impl Reason {
             Self::AccountsIncomplete => "accounts_incomplete",
             Self::SharedUrl => "shared_url",
             Self::Rounded => "rounded",
+            Self::ReleaseUnknown => "release_unknown",
         }
     }
 
@@ -264,6 +268,7 @@ impl Reason {
                 "a server answered, but its JSZ pages repeat some accounts and omit others"
             }
             Self::SharedUrl => "an --http URL leads to several servers",
+            Self::ReleaseUnknown => "a server runs a release that is newer than the release data",
             Self::Rounded => {
                 "the `nats` tool rounds sizes, and the result depends on the exact value"
             }
@@ -293,6 +298,7 @@ impl Reason {
                 "if the input is text or an excerpt, ask for the whole reply as JSON; otherwise this release may \
                  not report the field"
             }
+            Self::ReleaseUnknown => "update Hindsight, or give newer data with --releases",
             Self::Rounded => "ask for the output of the same command with --json",
             Self::FirstEpoch | Self::Electing | Self::Contradiction | Self::NotMeasured => {
                 "record another epoch"

@@ -316,7 +316,7 @@ def test_large_page(browser):
     page.locator(".filter input").fill("copy-57")
     assert [name[-7:] for name in table_rows(page, "Streams")] == ["copy-57"], "the filter searches folded rows"
     assert "searches only the" in table(page, "Streams").inner_text()
-    page.locator(".filter input").fill("mailer-20")
+    page.locator(".filter input").fill("mailer-12")
     found = page.locator(".finding:not([hidden])")
     assert found.count() > 0 and found.first.is_visible(), "a filter opens what is folded"
     page.locator(".lane").first.click()

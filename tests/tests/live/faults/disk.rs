@@ -122,9 +122,12 @@ fn a_failed_write_ends_the_run_and_keeps_all_files() -> Any<()> {
         let epochs = report["systems"][0]["epochs"].as_array().cloned().unwrap_or_default();
         let complete: Vec<&Value> = epochs.iter().map(|epoch| &epoch["complete"]).collect();
         assert_eq!(complete, [true, false], "{version}: {report:#}");
-        // On a busy machine, even routes over loopback can have a high RTT.
+        // On a busy machine, even routes over loopback can have a high RTT. Old releases have advisories.
+        let is_expected = |one: &Value| {
+            ["SERVER_010", "HINT_029", "HINT_030"].iter().any(|code| one["code"] == *code)
+        };
         let findings = report["systems"][0]["findings"].as_array().ok_or("no findings")?;
-        assert!(findings.iter().all(|one| one["code"] == "SERVER_010"), "{version}: {findings:#?}");
+        assert!(findings.iter().all(is_expected), "{version}: {findings:#?}");
         Ok(())
     })
 }

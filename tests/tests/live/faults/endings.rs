@@ -46,7 +46,9 @@ fn named(folder: &Path, end: &str) -> Any<Vec<PathBuf>> {
 
 fn analyze(folder: &Path) -> Any<(Option<i32>, serde_json::Value)> {
     let mut command = Command::new(nats_hindsight_testkit::hindsight()?);
-    let output = command.arg("analyze").arg(folder).args(["--format", "json"]).output()?;
+    // Old releases have advisories.
+    let output =
+        command.arg("analyze").arg(folder).args(["--format=json", "--skip=HINT_029"]).output()?;
     Ok((output.status.code(), serde_json::from_slice(&output.stdout)?))
 }
 

@@ -40,8 +40,15 @@ fn closed_findings_count_unless_only_open_ones_are_selected() {
     let cured = folder(&[epoch(0, EVEN), epoch(1, MIXED), epoch(2, EVEN)]);
     let ran = hindsight(&[&"analyze", &cured.path(), &"--fail-on", &"info", &"--full"]);
     assert_eq!(ran.code, 1, "{ran:?}");
-    assert!(ran.stdout.contains("0 open at the end, 2 closed"), "{}", ran.stdout);
-    let ran = hindsight(&[&"analyze", &cured.path(), &"--fail-on", &"info", &"--fail-on-open"]);
+    assert!(ran.stdout.contains("0 open at the end, 4 closed"), "{}", ran.stdout);
+    // The upgrade in the last epoch skipped a release.
+    let ran = hindsight(&[
+        &"analyze",
+        &cured.path(),
+        &"--fail-on=info",
+        &"--fail-on-open",
+        &"--skip=HINT_033",
+    ]);
     assert_eq!(ran.code, 0, "{ran:?}");
 }
 

@@ -38,7 +38,9 @@ fn logs_of(name: &str) -> BTreeMap<String, String> {
     files.iter().filter_map(log).collect()
 }
 
-fn folder<N: AsRef<Path>, B: AsRef<[u8]>>(files: impl IntoIterator<Item = (N, B)>) -> TempDir {
+pub(crate) fn folder<N: AsRef<Path>, B: AsRef<[u8]>>(
+    files: impl IntoIterator<Item = (N, B)>,
+) -> TempDir {
     let folder = tempfile::tempdir().unwrap();
     for (name, bytes) in files {
         let path = folder.path().join(name);
@@ -49,7 +51,7 @@ fn folder<N: AsRef<Path>, B: AsRef<[u8]>>(files: impl IntoIterator<Item = (N, B)
 }
 
 /// Runs the binary in a folder, so that no output has its path.
-fn run(folder: impl AsRef<Path>, args: &[&str]) -> Ran {
+pub(crate) fn run(folder: impl AsRef<Path>, args: &[&str]) -> Ran {
     let output =
         command(&[]).args(args).current_dir(&folder).env("COLUMNS", "80").output().unwrap();
     let text = |bytes| String::from_utf8(bytes).unwrap();
@@ -60,20 +62,20 @@ fn run(folder: impl AsRef<Path>, args: &[&str]) -> Ran {
     }
 }
 
-fn report(folder: impl AsRef<Path>, args: &[&str]) -> Value {
+pub(crate) fn report(folder: impl AsRef<Path>, args: &[&str]) -> Value {
     let ran = run(folder, &[&["analyze", ".", "--format", "json"], args].concat());
     assert!(ran.code < 2, "{ran:?}");
     ran.report()
 }
 
 /// The entries of one list of all systems.
-fn listed<'a>(report: &'a Value, list: &'a str) -> impl Iterator<Item = &'a Value> {
+pub(crate) fn listed<'a>(report: &'a Value, list: &'a str) -> impl Iterator<Item = &'a Value> {
     let systems = report["systems"].as_array().unwrap().iter();
     systems.flat_map(move |system| system[list].as_array().into_iter().flatten())
 }
 
 /// The codes of the findings, with `-` before those that are only info.
-fn codes(report: &Value) -> String {
+pub(crate) fn codes(report: &Value) -> String {
     let code = |finding: &Value| {
         let mark = if finding["worst_severity"] == "info" { "-" } else { "" };
         format!("{mark}{}", finding["code"].as_str().unwrap())
@@ -83,7 +85,7 @@ fn codes(report: &Value) -> String {
 }
 
 /// The only finding of a check.
-fn finding<'a>(report: &'a Value, code: &str) -> &'a Value {
+pub(crate) fn finding<'a>(report: &'a Value, code: &str) -> &'a Value {
     let all: Vec<&Value> = listed(report, "findings").filter(|it| it["code"] == code).collect();
     assert_eq!(all.len(), 1, "{code} in {}", codes(report));
     all[0]

@@ -90,6 +90,8 @@ fn a_report_beside_recordings_is_skipped() {
     let (of_folder, named) =
         (analyze(folder.path(), ""), hindsight(&[&"analyze", &archive, &report]));
     assert_eq!((of_folder.code, &*of_folder.stderr), (0, ""));
-    assert!(named.code == 0 && named.stdout.starts_with(&of_folder.stdout), "{named:?}");
+    // The note on the report takes the room of the last rows.
+    let story = of_folder.stdout.split("not seen").next().unwrap();
+    assert!(named.code == 0 && named.stdout.starts_with(story), "{named:?}");
     assert!(named.stderr.contains("report.json is a saved report and was skipped"), "{named:?}");
 }

@@ -49,6 +49,8 @@ fn no_other_recording_has_different_settings() {
             "owners-limits",
             "cluster-faults",
             "servers-under-load",
+            "growth",
+            "raft-backlog",
         ]
         .contains(&scenario);
         if differing || !folder.join("provenance.json").is_file() {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use nats_hindsight_model::order::IntoMap as _;
 
+use super::advice::advises;
 use super::caveat::SERVER_LOST;
 use crate::engine::display::by_ids;
 use crate::registry::Rules;
@@ -34,8 +35,11 @@ pub(super) fn link(findings: &mut [Finding]) {
         .map(|finding| {
             let find =
                 |code: &str, subject| at_that_time(findings, &places, finding, (code, subject));
-            let earlier =
-                |code, subject| find(code, subject).filter(|at| !is_later(&findings[*at], finding));
+            // Advice goes with what would be acted on first, whichever was seen first.
+            let is_advice = advises(finding.code, finding.worst_severity);
+            let earlier = |code, subject| {
+                find(code, subject).filter(|at| is_advice || !is_later(&findings[*at], finding))
+            };
             let own = |code: &&str| find(code, &finding.subject);
             let mut told = told_by.get(finding.code).copied().unwrap_or_default().iter();
             // The milder finding may outlast the severe one, and then it has to be seen.

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::order::{IntoMap as _, Order as _};
 
+use super::advice::{self, Asset, Passed};
 use super::causes::offline_servers;
 use super::names::Names;
 use super::rows::{Alike, Row, Series, series};
@@ -13,9 +14,11 @@ use crate::report::{Event, Finding, Line, Severity};
 /// More rows than this that differ only in their times and details are one row.
 const APART: usize = 3;
 
-/// Checks outside the `OPT_` family whose findings at `info` are advice on the design of a system.
-const ADVICE: [&str; 6] =
-    ["ACCOUNTS_004", "ACCOUNTS_005", "HINT_002", "HINT_011", "META_007", "SERVER_017"];
+/// The check of lost data, which leads among events of one severity.
+const LOST_DATA: &str = "HINT_024";
+
+/// Checks on what could happen with a release. What did happen comes first.
+const RISKS: [&str; 2] = ["HINT_029", "HINT_031"];
 
 /// The rows of one event.
 #[derive(Default)]
@@ -25,11 +28,11 @@ struct Rows<'a> {
 }
 
 /// All events, the worst first. Findings that another one reports already are in none.
-pub(super) fn events(findings: &[Finding], names: &Names) -> Vec<Event> {
+pub(super) fn events(findings: &[Finding], names: &Names, passed: &Passed) -> Vec<Event> {
     let series = series(findings);
-    let (alone, joined): (Vec<_>, Vec<_>) = by_cause(&series)
-        .into_iter()
-        .partition(|rows| rows.causes.len() == 1 && rows.effects.is_empty());
+    let (events, advised) = by_cause(&series);
+    let (alone, joined): (Vec<_>, Vec<_>) =
+        events.into_iter().partition(|rows| rows.causes.len() == 1 && rows.effects.is_empty());
     let alone = alone.into_iter().flat_map(|rows| rows.causes.into_values());
     let alone = Row::fold(alone.collect(), APART).into_iter().map(|row| (vec![row], Vec::new()));
     let joined = joined.into_iter().map(|Rows { causes, effects }| {
@@ -40,13 +43,14 @@ pub(super) fn events(findings: &[Finding], names: &Names) -> Vec<Event> {
     });
     let mut events: Vec<Event> =
         alone.chain(joined).filter_map(|(causes, effects)| event(causes, effects, names)).collect();
+    events.extend(advice::events(advised, names, passed));
     events.order_by(|a, b| order(a).cmp(&order(b)));
     events
 }
 
 /// The series of each event. Causes share an event if they read alike, if they share the blame for an effect, or
-/// if they miss the same server.
-fn by_cause<'a>(series: &'a [Series<'a>]) -> Vec<Rows<'a>> {
+/// if they miss the same server. Advice that is no part of anything worse is returned apart.
+fn by_cause<'a>(series: &'a [Series<'a>]) -> (Vec<Rows<'a>>, Vec<Asset<'a>>) {
     let by_id: BTreeMap<&str, usize> = series
         .iter()
         .enumerate()
@@ -56,7 +60,10 @@ fn by_cause<'a>(series: &'a [Series<'a>]) -> Vec<Rows<'a>> {
     let mut groups = Groups((0..series.len()).collect());
     let (mut alike, mut missing) = (BTreeMap::new(), BTreeMap::new());
     let is_cause: Vec<bool> = (0..series.len()).map(|at| is_root(at, &causes)).collect();
-    for (at, one) in series.iter().enumerate() {
+    let advised = advised(series, &causes, &is_cause);
+    let is_advised: BTreeSet<usize> = advised.values().flatten().copied().collect();
+    let others = || series.iter().enumerate().filter(|(at, _)| !is_advised.contains(at));
+    for (at, one) in others() {
         if !is_cause[at] {
             causes[at].iter().for_each(|cause| groups.join(at, *cause));
             continue;
@@ -67,12 +74,34 @@ fn by_cause<'a>(series: &'a [Series<'a>]) -> Vec<Rows<'a>> {
         }
     }
     let mut events: BTreeMap<usize, Rows<'_>> = BTreeMap::new();
-    for (at, one) in series.iter().enumerate() {
+    for (at, one) in others() {
         let rows = events.entry(groups.of(at)).or_default();
         let rows = if is_cause[at] { &mut rows.causes } else { &mut rows.effects };
         rows.entry(one.alike()).or_default().add(one);
     }
-    events.into_values().collect()
+    let asset = |(root, all): (usize, Vec<usize>)| Asset {
+        first: &series[root],
+        also: all.into_iter().filter(|at| *at != root).map(|at| &series[at]).collect(),
+    };
+    (events.into_values().collect(), advised.into_iter().map(asset).collect())
+}
+
+/// The causes that are advice and explain only advice, each with itself and its effects.
+fn advised(
+    series: &[Series<'_>],
+    causes: &[Vec<usize>],
+    is_cause: &[bool],
+) -> BTreeMap<usize, Vec<usize>> {
+    let root = |at: usize| {
+        let chain = std::iter::successors(Some(at), |at| causes[*at].first().copied());
+        chain.take(series.len()).find(|at| is_cause[*at]).unwrap_or(at)
+    };
+    let mut all: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+    for at in 0..series.len() {
+        all.entry(root(at)).or_default().push(at);
+    }
+    all.retain(|_, members| members.iter().all(|at| series[*at].is_advice()));
+    all
 }
 
 /// The series that explain the last finding of this one that has any cause.
@@ -112,7 +141,11 @@ impl Groups {
     }
 }
 
-fn event<'a>(mut causes: Vec<Row<'a>>, mut effects: Vec<Row<'a>>, names: &Names) -> Option<Event> {
+pub(super) fn event<'a>(
+    mut causes: Vec<Row<'a>>,
+    mut effects: Vec<Row<'a>>,
+    names: &Names,
+) -> Option<Event> {
     causes.order_by_key(Row::order);
     effects.order_by_key(Row::order);
     let rows = || causes.iter().chain(&effects);
@@ -124,13 +157,21 @@ fn event<'a>(mut causes: Vec<Row<'a>>, mut effects: Vec<Row<'a>>, names: &Names)
     })
 }
 
-/// The worst first; among equals what lasts, what had the most effects, and then what began last. Advice comes after
-/// all else.
+/// The worst first; among equals what lasts, lost data, what had the most effects, and then what began last. The risks
+/// of a release come after all other warnings, and advice comes last, by its gain.
 fn order(event: &Event) -> impl Ord + '_ {
-    let serious = event.lines.iter().filter(|line| line.severity > Severity::Info).count();
+    let serious = || event.lines.iter().filter(|line| line.severity > Severity::Info);
     let newest = event.lines.iter().map(|line| line.since.epoch).max();
     let advice = event.lines.iter().all(is_advice);
-    (advice, Reverse(weight(event)), Reverse(serious), Reverse(newest), &event.root)
+    let gain = event
+        .lines
+        .first()
+        .filter(|_| advice)
+        .and_then(|line| advice::worth(line.advice.as_ref()?));
+    let has_happened = serious().any(|line| !RISKS.contains(&line.code));
+    let is_loss = serious().any(|line| line.code == LOST_DATA);
+    let weight = (has_happened, weight(event), is_loss, gain, serious().count(), newest);
+    (advice, Reverse(weight), &event.root)
 }
 
 /// The worst severity of an event, and whether something that severe may still last.
@@ -140,17 +181,11 @@ pub(super) fn weight(event: &Event) -> (Severity, bool) {
 }
 
 /// Whether the findings of a row only say what could be better.
-pub(super) fn is_advice(line: &Line) -> bool {
-    let was_worse = line.marks.iter().any(|mark| ["warning", "critical"].contains(&mark.2));
-    advises(line.code, line.severity) && !was_worse
+pub(super) const fn is_advice(line: &Line) -> bool {
+    line.advice.is_some()
 }
 
 /// Whether no finding ever was more than information. One that has become milder still sets the exit code.
 pub(super) fn are_mild(findings: &[Finding]) -> bool {
     findings.iter().all(|finding| finding.worst_severity == Severity::Info)
-}
-
-/// Whether a finding of this check and severity only says what could be better.
-pub(in crate::engine) fn advises(code: &str, severity: Severity) -> bool {
-    severity == Severity::Info && (code.starts_with("OPT_") || ADVICE.contains(&code))
 }

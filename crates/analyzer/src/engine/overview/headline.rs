@@ -7,7 +7,7 @@ use super::events::{are_mild, is_advice};
 use super::told::{Told, lasts};
 use super::{logs, not_seen, since, totals};
 use crate::report::{
-    Certainty, Finding, Headline, Sentence, Severity, Story, Subject, SystemReport,
+    Certainty, Finding, Headline, Line, Mark, Sentence, Severity, Story, Subject, SystemReport,
 };
 use crate::words::{count, second_beside};
 
@@ -172,10 +172,15 @@ fn also(events: &[Told<'_>], report: &SystemReport, of_input: &Caveat, is_clear:
     let is_calm = is_clear
         && report.range.is_none()
         && known(report).is_empty()
-        && !lines.any(|line| line.open && !line.momentary && !is_advice(line));
+        && !lines
+            .any(|line| (line.open && !line.momentary && !is_advice(line)) || is_recurring(line));
     let calm = Sentence::from(if is_calm { "Nothing is open at the end." } else { "" });
     if others.is_empty() {
-        return if lead.severity > Severity::Info { calm } else { suggestions(events) };
+        return if lead.severity > Severity::Info {
+            joined(calm, &suggestions(events))
+        } else {
+            suggestions(events)
+        };
     }
     let next = others.remove(open.unwrap_or(0));
     let seen = next.findings().map(|finding| finding.last_seen.when()).max();
@@ -196,7 +201,14 @@ fn also(events: &[Told<'_>], report: &SystemReport, of_input: &Caveat, is_clear:
         (all, _) if all == critical => format!(" There are {all} more critical problems."),
         (all, _) => format!(" There are {all} more problems, {critical} of them critical."),
     };
-    joined(Sentence::from(label).then(&next.sentence()).text(".").text(&more), &calm)
+    let also = Sentence::from(label).then(&next.sentence()).text(".").text(&more);
+    joined(joined(also, &calm), &suggestions(events))
+}
+
+/// Whether something that is counted between epochs was a problem in each of the last three.
+fn is_recurring(line: &Line) -> bool {
+    let is_bad = |mark: &Mark| ["warning", "critical"].contains(&mark.2);
+    line.momentary && line.marks.last().is_some_and(|mark| is_bad(mark) && mark.1 - mark.0 >= 2)
 }
 
 fn suggestions(events: &[Told<'_>]) -> Sentence {

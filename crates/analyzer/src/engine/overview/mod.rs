@@ -4,10 +4,12 @@
 //! |---|---|
 //! | `says`, `steps`, `names` | put the claim of each finding into words and commands |
 //! | `causes`, `events`, `rows` | link findings to their causes, and group them into events |
+//! | `advice` | folds what could be better into a few rows, each with its gain |
 //! | `told`, `since` | make the clauses and the times of an event |
 //! | `story`, `plan`, `good` | tell the worst event with its steps, or what looks good |
 //! | `headline`, `caveat`, `unread`, `not_seen`, `logs`, `range`, `totals` | say what to know first, and what the input lacks |
 
+mod advice;
 mod causes;
 mod caveat;
 mod events;
@@ -28,8 +30,8 @@ mod told;
 mod totals;
 mod unread;
 
+pub(super) use advice::{Passed, advises};
 pub(super) use caveat::Caveat;
-pub(super) use events::advises;
 pub(super) use histories::{Histories, Joins};
 pub(super) use names::Names;
 pub(super) use unread::Unread;
@@ -39,10 +41,10 @@ use told::Told;
 use crate::report::{Finding, SystemReport};
 
 /// Completes a report whose findings and unknowns are final, and whose subjects have their names.
-pub(super) fn complete(report: &mut SystemReport, caveat: &Caveat) {
+pub(super) fn complete(report: &mut SystemReport, caveat: &Caveat, passed: &Passed) {
     let end = report.end().to_owned();
     let names = explain(&mut report.findings, &end);
-    report.events = events::events(&report.findings, &names);
+    report.events = events::events(&report.findings, &names, passed);
     let events = Told::all(report, &names, &|server| caveat.misses(server));
     let story = story::story(report, &events, caveat);
     let headline = headline::headline(report, &events, &story, caveat);
@@ -52,7 +54,7 @@ pub(super) fn complete(report: &mut SystemReport, caveat: &Caveat) {
 
 /// Adds to findings their sentences and causes. `end` is the time of the last epoch.
 pub(super) fn explain(findings: &mut [Finding], end: &str) -> Names {
-    let names = Names::among(findings.iter().map(|finding| &finding.subject));
+    let names = Names::in_findings(findings);
     for finding in findings.iter_mut() {
         says::complete(finding, &names, end);
     }

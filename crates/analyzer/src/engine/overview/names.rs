@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use smol_str::SmolStr;
 
-use crate::report::{Sentence, Subject};
+use crate::report::{Finding, Sentence, Subject};
 
 /// Most names in a list, and one more if it is the last.
 const NAMES: usize = 3;
@@ -16,6 +16,8 @@ pub(in crate::engine) struct Names {
     has_accounts: bool,
     /// Kinds and names that several subjects of one account share.
     shared: BTreeSet<(&'static str, SmolStr)>,
+    /// Servers without a cluster, which are filed as a cluster of their own name.
+    alone: BTreeSet<SmolStr>,
 }
 
 impl Names {
@@ -30,7 +32,23 @@ impl Names {
                 shared.insert((subject.kind(), subject.short_name().into()));
             }
         }
-        Self { has_accounts: accounts.len() > 1, shared }
+        Self { has_accounts: accounts.len() > 1, shared, alone: BTreeSet::new() }
+    }
+
+    /// The same for the subjects of findings. One about a cluster may list its only server.
+    pub(super) fn in_findings(findings: &[Finding]) -> Self {
+        let alone = findings.iter().filter_map(|finding| {
+            match (&finding.subject, finding.details["servers"].as_array()?.as_slice()) {
+                (Subject::Cluster { cluster }, [only]) if only == cluster.as_str() => {
+                    Some(cluster.clone())
+                }
+                _ => None,
+            }
+        });
+        Self {
+            alone: alone.collect(),
+            ..Self::among(findings.iter().map(|finding| &finding.subject))
+        }
     }
 
     /// The names of subjects. Where a name may be short or common, the kind stands in front.
@@ -78,6 +96,11 @@ impl Names {
                 if Subject::is_stand_in(only.short_name()) =>
             {
                 return format!("the {}", only.kind()).into();
+            }
+            [Subject::Cluster { .. }, ..]
+                if subjects.iter().all(|it| self.alone.contains(it.short_name())) =>
+            {
+                String::new()
             }
             [Subject::MetaGroup { .. }, ..] => format!("the meta group{plural} of domain{plural} "),
             [Subject::Gateway { .. }, ..] => format!("the gateway{plural} to "),

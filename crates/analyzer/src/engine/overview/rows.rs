@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_model::order::Order as _;
 
+use super::advice;
 use super::names::{Names, rank};
 use super::says::{sentence, together};
 use crate::report::{Finding, Line, Mark, Sentence, Severity, VerdictRun};
@@ -46,8 +47,13 @@ impl<'a> Series<'a> {
         self.0.iter().map(|finding| finding.weight()).max().unwrap_or(Severity::Info)
     }
 
+    /// Whether it only ever said what could be better.
+    pub(super) fn is_advice(&self) -> bool {
+        self.0.iter().all(|finding| advice::advises(finding.code, finding.worst_severity))
+    }
+
     /// What the last finding says of any subject, without its detail.
-    fn words(&self) -> String {
+    pub(super) fn words(&self) -> String {
         let last = self.last();
         let any = Sentence::from(last.subject.kind());
         last.claim.short(&any, true, last.closed.is_some()).to_string()
@@ -101,6 +107,11 @@ impl<'a> Row<'a> {
         if self.histories.is_empty() {
             self.histories.push(series);
         }
+    }
+
+    /// One row of series with any histories, in this order.
+    pub(super) fn of(series: Vec<&'a Series<'a>>) -> Self {
+        Self { histories: series.clone(), series }
     }
 
     /// Makes one row of those that differ only in their times and details, if there are more than `apart`.
@@ -181,6 +192,11 @@ impl<'a> Row<'a> {
             last_good: since.last_good.clone(),
             until: until.max_by_key(|moment| (moment.epoch, &moment.at)).cloned(),
             marks: marks.reduce(|a, b| worst(&a, &b)).unwrap_or_default(),
+            advice: self
+                .series
+                .iter()
+                .all(|series| series.is_advice())
+                .then(|| advice::of(&findings)),
         }
     }
 }

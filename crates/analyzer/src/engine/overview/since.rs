@@ -12,6 +12,9 @@ use crate::words::{is_unknown, second_beside};
 /// Most times that are named; further findings are counted.
 const TIMES: usize = 2;
 
+/// Checks outside the `OPT_` family whose details have the beginning of their window as `since`.
+const STATE_SINCE: [&str; 2] = ["HINT_023", "HINT_025"];
+
 /// When an event began and ended. `end` is the time of the last epoch.
 pub(super) fn since(event: &Told<'_>, end: &str) -> Sentence {
     if event.origin().iter().all(|finding| is_unknown(finding.opened.moment.when())) {
@@ -39,6 +42,13 @@ pub(super) fn began(findings: &[&Finding], names: &Names, end: &str) -> Sentence
                 format!("at {first} by the clock of {server}")
             }
             _ if finding.opened.moment.at.is_some() => format!("at {first}"),
+            // A check that needs a window reports later than it began.
+            _ if let Some(since) = finding.details["since"].as_str().filter(|_| {
+                STATE_SINCE.contains(&finding.code) || finding.code.starts_with("OPT_")
+            }) =>
+            {
+                format!("at or before {}", second_beside(since, end))
+            }
             Some(good) => format!("between {} and {first}", second_beside(&good.time, end)),
             None => format!("at or before {first}"),
         };

@@ -27,7 +27,7 @@ impl Loss<'_> {
         let mild = self.notice.is_lame_duck() || self.replaced_by.is_some() || long_gone;
         FindingDraft {
             severity: if mild { Severity::Info } else { Severity::Warning },
-            claim: self.claim(),
+            claim: self.claim().same_as("HINT_028"),
             summary: self.summary(),
             key_fields: BTreeMap::from([("kind", self.kind.into())]),
             details: self.details(),

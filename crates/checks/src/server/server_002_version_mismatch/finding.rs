@@ -11,6 +11,7 @@ use super::Mix;
 use super::claim::claim;
 use super::history::Origin;
 use crate::disagreement::{Lasting, Stage};
+use crate::releases::{Release, Releases};
 use crate::report::Severity;
 use crate::verdict::{Fact, FindingDraft};
 use crate::words;
@@ -92,6 +93,21 @@ pub(super) fn draft(
         evidence: evidence(mix),
         members: mix.cluster.seats.values().cloned().collect::<BTreeSet<_>>(),
     }
+}
+
+/// Adds the advisories and defects whose fixes the oldest servers lack and the newest have.
+pub(super) fn with_fixes(mut draft: FindingDraft, mix: &Mix<'_>, data: &Releases) -> FindingDraft {
+    let releases = || mix.versions.keys().filter_map(|version| Release::of(version));
+    let Some((oldest, newest)) = releases().min().zip(releases().max()) else { return draft };
+    let fixes: Vec<String> =
+        data.fixed_between(oldest, newest).into_iter().map(str::to_owned).collect();
+    if !fixes.is_empty() {
+        let lacks =
+            format!("; {oldest} lacks the fixes of {newest} for {}", words::first_of(&fixes, 3));
+        draft.summary.push_str(&lacks);
+        draft.details["older_lack"] = fixes.into();
+    }
+    draft
 }
 
 /// A version, and the ids of its servers in the order of their names.

@@ -98,7 +98,8 @@ fn judge_cluster(mix: &Mix<'_>, history: &mut History, out: &mut Judging<'_>) {
         let origin = history.origin(mix, out.recent_ms(&RECENT), &out.context);
         let lasting = history.lasting(mix, &out.context);
         let overdue = lasting.ms.is_some_and(|ms| ms > out.settings.millis(&OVERDUE_AFTER));
-        out.finding(subject, finding::draft(mix, &origin, lasting, overdue));
+        let draft = finding::draft(mix, &origin, lasting, overdue);
+        out.finding(subject, finding::with_fixes(draft, mix, out.settings.releases()));
     } else if !mix.unversioned.is_empty() {
         let hides = mix.unversioned.iter().map(|id| server(&cluster.key, mix.name(id))).collect();
         out.unknown(subject, Reason::VersionUnseen, hides);

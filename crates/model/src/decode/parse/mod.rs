@@ -57,7 +57,8 @@ impl Parser<'_> {
         let parsed = match line.endpoint {
             Endpoint::SRV_PING | Endpoint::SRV_INFO | Endpoint::SRV_STATS => {
                 let instance = services::parse(line, body, self.service_parts);
-                instance.map(|(id, reply)| ParsedReply::Instance(id, reply))
+                instance
+                    .map(|(id, reply)| ParsedReply::Instance(id, reply, services::work(line, body)))
             }
             Endpoint::JSZ => self.parse_streams(line, body).map(server),
             Endpoint::CONNZ if line.without_subscriptions() => {

@@ -17,8 +17,8 @@ pub(crate) enum ParsedReply {
     Nothing,
     /// A reply of a server.
     Server(Arc<ServerReply>),
-    /// A reply of a service instance, and its id.
-    Instance(SmolStr, Arc<InstanceReply>),
+    /// A reply of a service instance, its id, and the work of its endpoints.
+    Instance(SmolStr, Arc<InstanceReply>, Vec<crate::epoch::EndpointWork>),
     /// The reason why nothing can be used.
     Unreadable(Arc<str>),
 }

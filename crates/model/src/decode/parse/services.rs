@@ -15,7 +15,7 @@ use smol_str::SmolStr;
 
 use super::text::{owned, time};
 use crate::decode::cache::ByteCache;
-use crate::epoch::{InstanceReply, ServedEndpoint};
+use crate::epoch::{EndpointWork, InstanceReply, ServedEndpoint};
 use crate::order::Order as _;
 
 /// Metadata of an instance, empty if unset; `None` if it cannot be read.
@@ -77,6 +77,16 @@ pub(super) fn parse(
         cache.alike.insert(key, Arc::clone(&reply));
     }
     Ok((SmolStr::new(id), reply))
+}
+
+/// The work of the endpoints in a reply to STATS. It only adds to a finding, so an odd field costs nothing else.
+pub(super) fn work(line: &Reply<'_>, body: &Body<'_>) -> Vec<EndpointWork> {
+    #[derive(serde::Deserialize)]
+    struct Stats {
+        endpoints: Vec<EndpointWork>,
+    }
+    let stats = (line.endpoint == Endpoint::SRV_STATS).then(|| body.parse::<Stats>().ok());
+    stats.flatten().map(|stats| stats.endpoints).unwrap_or_default()
 }
 
 /// Cuts a body before and behind an id, if the first field `id` has it as ASCII without escapes.

@@ -90,6 +90,22 @@ pub mod detail {
         R5_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.disk_storage" is Setting;
         /// Most bytes in memory for tier R5, counting one replica of each stream; -1 for no limit.
         R5_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.mem_storage" is Setting;
+        /// Its JWT; empty outside of operator mode.
+        JWT: SmolStr = "account_detail.jwt" or Zero;
+        /// The users that its JWT revokes.
+        REVOCATIONS: Names = "account_detail.decoded_jwt.nats.revocations" or Zero;
+        /// Subscriptions that the server knows, including those on other servers of its cluster.
+        SUBSCRIPTIONS: u64 = "account_detail.sublist_stats.num_subscriptions", reported [(2, 2, 0)];
+        /// Subscriptions that were added since the server started.
+        INSERTS: u64 = "account_detail.sublist_stats.num_inserts", reported [(2, 2, 0)];
+        /// Subscriptions that were removed since then.
+        REMOVES: u64 = "account_detail.sublist_stats.num_removes", reported [(2, 2, 0)];
+        /// Subjects in the cache from which the fan-out is taken.
+        CACHED: u64 = "account_detail.sublist_stats.num_cache";
+        /// Most subscribers of a subject that was recently published to.
+        MAX_FANOUT: u64 = "account_detail.sublist_stats.max_fanout", reported [(2, 2, 0)];
+        /// Average number of subscribers of those subjects.
+        AVG_FANOUT: f64 = "account_detail.sublist_stats.avg_fanout", reported [(2, 2, 0)];
     }
 }
 
@@ -168,5 +184,25 @@ pub mod counters {
         SUBSCRIPTIONS: u64 = "num_subscriptions" or Zero, reported [(2, 10, 0)];
         /// Clients and links that were cut off because they read too slowly.
         SLOW_CONSUMERS: u64 = "slow_consumers" or Zero is Counter;
+        /// Messages that the server has sent for it, to clients and other servers.
+        SENT_MSGS: u64 = "sent.msgs";
+        /// Bytes that the server has sent for it, to clients and other servers.
+        SENT_BYTES: u64 = "sent.bytes";
+        /// Messages that the server has received for it, from clients and other servers.
+        RECEIVED_MSGS: u64 = "received.msgs";
+        /// Bytes that the server has received for it, from clients and other servers.
+        RECEIVED_BYTES: u64 = "received.bytes";
+        /// Those of the sent bytes that went over gateways.
+        SENT_GATEWAY_BYTES: u64 = "sent.gateways.bytes", reported [(2, 11, 5)];
+        /// Those of the sent bytes that went over routes.
+        SENT_ROUTE_BYTES: u64 = "sent.routes.bytes", reported [(2, 11, 5)];
+        /// Those of the sent bytes that went over leafnode connections.
+        SENT_LEAF_BYTES: u64 = "sent.leafs.bytes", reported [(2, 11, 5)];
+        /// Those of the received bytes that went over gateways.
+        RECEIVED_GATEWAY_BYTES: u64 = "received.gateways.bytes", reported [(2, 11, 5)];
+        /// Those of the received bytes that went over routes.
+        RECEIVED_ROUTE_BYTES: u64 = "received.routes.bytes", reported [(2, 11, 5)];
+        /// Those of the received bytes that went over leafnode connections.
+        RECEIVED_LEAF_BYTES: u64 = "received.leafs.bytes", reported [(2, 11, 5)];
     }
 }

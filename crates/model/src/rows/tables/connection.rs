@@ -87,6 +87,10 @@ pub mod open {
         JWT: SmolStr = "jwt" or Zero, reported [(2, 2, 0)];
         /// Port of the client.
         PORT: u64 = "port";
+        /// Messages that it has published.
+        IN_MSGS: u64 = "in_msgs";
+        /// Messages that were sent to it.
+        OUT_MSGS: u64 = "out_msgs";
     }
 }
 

@@ -45,4 +45,8 @@ columns! { JetStream:
     /// When that was; the year 1 for never.
     META_SNAPSHOT_AT: Timestamp = "meta_cluster.snapshot.last_time",
         reported [(2, 11, 11), (2, 12, 2)];
+    /// Level of its API. A stream or consumer states the level that it needs in its metadata.
+    API_LEVEL: u64 = "api.level" or Zero, introduced [(2, 11, 0)];
+    /// Most consumers of a stream without `max_consumers`; 0 and -1 for no limit.
+    DEFAULT_MAX_CONSUMERS: i64 = "limits.default_max_consumers" or Zero, introduced [(2, 15, 0)];
 }

@@ -16,6 +16,8 @@ types! {
     Gateways = Gateways;
     /// The connection of a server to another cluster.
     OutboundGateway = OutboundGateways;
+    /// An account on such a connection.
+    GatewayAccount = GatewayAccounts;
     /// The leaf connections of a server.
     LeafList = LeafLists;
     /// A leaf connection.
@@ -55,6 +57,8 @@ pub mod route {
         PORT: u64 = "port";
         /// When the route was connected.
         START: Timestamp = "start", reported [(2, 1, 0)];
+        /// Subscriptions of the other server that it carries.
+        SUBSCRIPTIONS: u64 = "subscriptions";
     }
 }
 
@@ -83,6 +87,18 @@ pub mod outbound {
         PENDING: u64 = "connection.pending_bytes";
         /// Id of the server at the other end.
         REMOTE_ID: SmolStr = "connection.name";
+    }
+}
+
+/// Columns of [`GatewayAccount`].
+pub mod interest {
+    use super::{GatewayAccount, SmolStr, columns};
+
+    columns! { GatewayAccount:
+        /// Name, or id in operator mode.
+        NAME: SmolStr = "name";
+        /// Which messages are sent: `Interest-Only` those with a subscriber, `Optimistic` all until they are refused.
+        MODE: SmolStr = "interest_mode";
     }
 }
 

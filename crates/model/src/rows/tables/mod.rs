@@ -18,7 +18,7 @@ pub use account::{
 pub use connection::{ClosedConnection, ClosedPage, Connection, ConnectionPage};
 pub use health::{Health, HealthError};
 pub use jetstream::JetStream;
-pub use link::{Gateways, Leaf, LeafList, OutboundGateway, Route, Routing};
+pub use link::{GatewayAccount, Gateways, Leaf, LeafList, OutboundGateway, Route, Routing};
 pub use peer::{ConsumerPeer, MetaPeer, Peer, StreamPeer};
 pub use raft::{RaftAccount, RaftGroup, RaftList, RaftPeer};
 pub use server::{Operator, Server};
@@ -31,6 +31,7 @@ pub const fn name_of(table: TableKind) -> Option<&'static Declared> {
         TableKind::HealthErrors => health::error::TEXT.declared(),
         TableKind::Routes => link::route::ID.declared(),
         TableKind::OutboundGateways => link::outbound::NAME.declared(),
+        TableKind::GatewayAccounts => link::interest::NAME.declared(),
         TableKind::Leafs => link::leaf::NAME.declared(),
         TableKind::Connections => connection::open::ID.declared(),
         TableKind::ClosedConnections => connection::closed::ID.declared(),
@@ -65,6 +66,7 @@ pub const fn columns(table: TableKind) -> &'static [&'static Declared] {
         TableKind::Routes => link::route::ALL,
         TableKind::Gateways => link::gateways::ALL,
         TableKind::OutboundGateways => link::outbound::ALL,
+        TableKind::GatewayAccounts => link::interest::ALL,
         TableKind::LeafLists => link::leafs::ALL,
         TableKind::Leafs => link::leaf::ALL,
         TableKind::ConnectionPages => connection::page::ALL,

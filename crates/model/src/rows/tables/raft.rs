@@ -42,6 +42,28 @@ pub mod group {
         LAST_ENTRY: u64 = "pindex";
         /// Since when this server leads it; only the leader tells it.
         LEADER_SINCE: Timestamp = "leader_since", reported [(2, 11, 9)];
+        /// Role of this server: `LEADER`, `FOLLOWER`, `CANDIDATE` or `CLOSED`.
+        STATE: SmolStr = "state";
+        /// Id of the leader that this server knows; empty for none.
+        LEADER: SmolStr = "leader" or Zero;
+        /// The last entry that a quorum has stored.
+        COMMITTED: u64 = "committed";
+        /// The last entry that this server has applied.
+        APPLIED: u64 = "applied";
+        /// Whether this server is fetching entries that it missed.
+        CATCHING_UP: bool = "catching_up" or Zero;
+        /// Proposals that wait to be replicated.
+        QUEUED_PROPOSALS: u64 = "ipq_proposal_len";
+        /// Entries of the leader that wait to be stored.
+        QUEUED_ENTRIES: u64 = "ipq_entry_len";
+        /// Responses of followers that wait to be processed.
+        QUEUED_RESPONSES: u64 = "ipq_resp_len";
+        /// Committed entries that wait to be applied.
+        QUEUED_APPLIES: u64 = "ipq_apply_len";
+        /// How often this server has found itself overrun.
+        OVERRUNS: u64 = "overrun_count" or Zero, introduced [(2, 14, 0)];
+        /// Bytes of its log on this server.
+        WAL_BYTES: u64 = "wal.bytes";
     }
 }
 

@@ -146,6 +146,26 @@ columns! { Server:
     TLS_GATEWAY: bool = "gateway.tls_required" or Zero is Setting, reported [(2, 2, 0)];
     /// Whether leaf connections have to use TLS.
     TLS_LEAF: bool = "leaf.tls_required" or Zero is Setting, reported [(2, 2, 0)];
+    /// Its version.
+    VERSION: SmolStr = "version";
+    /// The release of Go that built it.
+    GO: SmolStr = "go";
+    /// Most bytes of one message.
+    MAX_PAYLOAD: u64 = "max_payload";
+    /// Monitoring port; 0 for none.
+    HTTP_PORT: i64 = "http_port" or Zero;
+    /// Monitoring port with TLS; 0 for none.
+    HTTPS_PORT: i64 = "https_port" or Zero;
+    /// Port for leaf nodes; 0 for none.
+    LEAF_PORT: i64 = "leaf.port" or Zero;
+    /// Port for MQTT clients; 0 for none.
+    MQTT_PORT: i64 = "mqtt.port" or Zero;
+    /// Port for WebSocket clients; 0 for none.
+    WEBSOCKET_PORT: i64 = "websocket.port" or Zero;
+    /// Whether it trusts an operator.
+    OPERATOR_MODE: () = "trusted_operators_jwt";
+    /// Bytes of memory that its streams reserve with `max_bytes`.
+    JS_RESERVED_MEMORY: u64 = "jetstream.stats.reserved_memory";
 }
 
 /// Columns of [`Operator`].

@@ -53,6 +53,12 @@ pub mod source {
         ACTIVE: i64 = "active";
         /// Why it cannot be reached.
         ERROR: SmolStr = "error.description" or Zero;
+        /// The subject that is taken from it; empty for all.
+        FILTER: SmolStr = "filter_subject" or Zero;
+        /// Whether only some subjects are taken, or renamed.
+        TRANSFORMS: () = "subject_transforms";
+        /// Whether it is in another domain or account.
+        EXTERNAL: () = "external";
     }
 }
 
@@ -236,6 +242,18 @@ pub mod consumer {
         PRIORITY: SmolStr = "config.priority_policy" or Zero is Setting, introduced [(2, 11, 0)];
         /// Texts that its owner attached.
         METADATA: Labels = "config.metadata" or Zero is Setting;
+        /// Sequence of the stream up to which all messages are acknowledged.
+        ACKED_SEQ: u64 = "ack_floor.stream_seq";
+        /// Its durable name; empty if it is ephemeral.
+        DURABLE: SmolStr = "config.durable_name" or Zero is Setting;
+        /// The subject to which it pushes; empty for a pull consumer.
+        DELIVER_SUBJECT: SmolStr = "config.deliver_subject" or Zero is Setting;
+        /// What clients acknowledge: `explicit`, `all` or `none`.
+        ACK_POLICY: SmolStr = "config.ack_policy" is Setting;
+        /// Nanoseconds after which an unacknowledged message is redelivered.
+        ACK_WAIT: u64 = "config.ack_wait" or Zero is Setting;
+        /// Most deliveries of one message; 0 and -1 for no limit.
+        MAX_DELIVER: i64 = "config.max_deliver" or Zero is Setting;
     }
 }
 

@@ -109,6 +109,7 @@ fn event(finding: &Finding) -> Event {
         last_good: finding.opened.last_good.clone(),
         until: finding.closed.as_ref().map(|closed| closed.moment.clone()),
         marks: finding.verdicts.iter().map(mark).collect(),
+        advice: None,
     };
     let root = finding.id.clone();
     Event { rows: vec![vec![root.clone()]], root, lines: vec![line], causes: 1 }

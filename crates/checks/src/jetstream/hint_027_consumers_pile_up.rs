@@ -1,0 +1,97 @@
+//! `HINT_027`: the consumers of a stream keep multiplying.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Consumer, Stream, consumer, stream};
+use smol_str::SmolStr;
+
+use crate::check::Check;
+use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::report::Severity;
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb, millis_between};
+use crate::words::number;
+
+pub(super) static CHECK: Check = Check {
+    code: "HINT_027",
+    slug: "consumers-pile-up",
+    title: "the consumers of a stream keep multiplying",
+    severity: Severity::Warning,
+    category: "Saturation",
+    thresholds: &[&LEAST, &SETTLED],
+    scan: scan::<ConsumersPileUp>(),
+    page: include_str!("hint_027_consumers_pile_up.md"),
+    ..ON_STREAMS
+};
+
+static LEAST: Threshold =
+    Threshold::count("least", 200, "consumers of a stream from which their growth is reported");
+
+static SETTLED: Threshold =
+    Threshold::seconds("settled", 600, "time without growth after which it is over");
+
+struct ConsumersPileUp;
+
+impl RowCheck for ConsumersPileUp {
+    type Table = Stream;
+    type Past = Option<Growth>;
+    const COLUMNS: &'static [&'static Declared] =
+        &[stream::CONSUMERS.declared(), consumer::NAME.declared()];
+
+    fn judge(stream: &Seen<'_, Stream>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
+        let (replicas, missing) = stream.replicas();
+        if let Some(hidden) = missing {
+            return Err(hidden);
+        }
+        // Each server counts only the consumers of which it has a replica.
+        let listed = replicas.iter().flat_map(|(_, row)| row.below::<Consumer>());
+        let names: BTreeSet<&SmolStr> = listed.filter_map(|row| row.text(consumer::NAME)).collect();
+        let count = stream.get(stream::CONSUMERS)?.max(names.len() as u64);
+        let (least, now) = (at.settings.count(&LEAST), at.context.time);
+        at.measure(stream.subject(), Reading::count("consumers", count).limit("threshold", least));
+        let is_first = past.is_none();
+        let is_growing = |it: &Growth| {
+            count >= it.last - it.last / 10
+                && millis_between(it.grew, now)
+                    < at.settings.millis(&SETTLED).max(at.context.since_previous_ms() + 1)
+        };
+        let mut growth = past.filter(is_growing).unwrap_or(Growth {
+            from: count,
+            last: count,
+            rises: 0,
+            grew: now,
+        });
+        if count > growth.last {
+            growth =
+                Growth { last: count, rises: growth.rises.saturating_add(1), grew: now, ..growth };
+        }
+        *past = Some(growth);
+        if count < least {
+            return Ok(Outcome::Ok);
+        }
+        if growth.rises < 2 || count / 2 < growth.from {
+            return if is_first { Err(Reason::FirstEpoch.into()) } else { Ok(Outcome::Ok) };
+        }
+        let step = Phrase::from("find the client that creates consumers or watchers on ")
+            .subject()
+            .text(" and never stops them");
+        let claim = Claim::new(Verb::state("keeps", "keep", "kept"), "gaining consumers", step)
+            .run(Command::new("nats consumer report {stream}"))
+            .detail(format!("from {} to {}", number(growth.from), number(count)));
+        Bad::of(Severity::Warning, claim)
+            .detail("from", growth.from)
+            .detail("consumers", count)
+            .into()
+    }
+}
+
+/// The consumers of a stream since their number last fell or settled.
+#[derive(Clone, Copy, PartialEq)]
+struct Growth {
+    from: u64,
+    last: u64,
+    rises: u32,
+    grew: Timestamp,
+}

@@ -1,0 +1,82 @@
+//! `HINT_010` for a stream with sources: it reports no lag, and lacks the newer messages of one of them.
+
+use nats_hindsight_model::rows::Row;
+use nats_hindsight_model::rows::tables::{Source, Stream, source, stream};
+
+use super::hint_010_mirror_not_following::CONTACT;
+use super::origin::{Known, sources};
+use crate::kit::{Bad, Judged, Outcome, Seen};
+use crate::report::{Severity, Subject};
+use crate::verdict::{Claim, Command, Phrase, Reason, Verb};
+
+/// `before` has its last sequence if it lacked messages in the epoch before, and else 0 for the messages.
+pub(super) fn judge(copy: &Seen<'_, Stream>, before: &mut Known) -> Judged {
+    let row = copy.row()?;
+    let (last, mut is_judged, mut ahead) = (row.get(stream::LAST_SEQ)?, false, None);
+    for one in sources(&row)? {
+        let takes_part = !one.get(source::FILTER)?.is_empty()
+            || one.get(source::TRANSFORMS).is_ok()
+            || one.get(source::EXTERNAL).is_ok();
+        let Some(origin) = copy.sibling(None, &one.get(source::NAME)?).filter(|_| !takes_part)
+        else {
+            continue;
+        };
+        is_judged = true;
+        // A copy stores a message later than its origin did.
+        let is_newer = origin.get(stream::MESSAGES)? > 0
+            && origin.get(stream::LAST_TS)? > row.get(stream::LAST_TS)?;
+        // A copy that has nothing yet may be meant to start later.
+        if is_newer
+            && last > 0
+            && one.get(source::LAG)? == 0
+            && (0..CONTACT).contains(&one.get(source::ACTIVE)?)
+        {
+            ahead = Some((origin, one));
+        }
+    }
+    if !is_judged {
+        return if copy.all_told() || row.get(stream::SOURCES)?.is_empty() {
+            Ok(Outcome::NotApplicable)
+        } else {
+            Err(Reason::ServerSilent.into())
+        };
+    }
+    let earlier = before.replace((last, ahead.is_some().into()));
+    let Some((origin, one)) = ahead else { return Ok(Outcome::Ok) };
+    if earlier != Some((last, 1)) {
+        return Err(Reason::HistoryShort.into());
+    }
+    finding(copy, &origin, &one)
+}
+
+fn finding(copy: &Seen<'_, Stream>, origin: &Seen<'_, Stream>, one: &Row<'_, Source>) -> Judged {
+    let (name, row) = (origin.subject().short_name(), copy.row()?);
+    let is_recreated = origin.get(stream::CREATED).ok() > row.get(stream::CREATED).ok();
+    let step = Phrase::from("remove the source ")
+        .name(name)
+        .text(" from ")
+        .subject()
+        .text(", and add it again with a start time");
+    let why = if is_recreated {
+        "the source was recreated, and its sequences start again"
+    } else {
+        "it reports no lag, but lacks the newest messages"
+    };
+    let claim = Claim::new(
+        Verb::state("no longer sources", "no longer source", "stopped sourcing"),
+        Phrase::default().name(name),
+        step,
+    )
+    .run(Command::new("nats stream info {stream}"))
+    .detail(why)
+    .concluded("the source has had newer messages for two snapshots, and none arrived");
+    Bad::of(Severity::Warning, claim)
+        .explained_by(is_recreated.then(|| ("CHANGE_004", Subject::clone(origin.subject()))))
+        .kind("source_ignored")
+        .columns(vec![stream::LAST_SEQ.declared(), stream::LAST_TS.declared()])
+        .facts(copy.facts(one, &[source::LAG.declared()]))
+        .facts(
+            origin.facts(&origin.row()?, &[stream::LAST_TS.declared(), stream::CREATED.declared()]),
+        )
+        .into()
+}

@@ -1,0 +1,72 @@
+//! `OPT_BALANCE_003`: a server has far more subscriptions than its peers.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Server, link::route, server};
+use nats_hindsight_snapshot::Endpoint;
+
+use super::balance::{Members, SETTLE_AFTER, average, is_hot};
+use crate::check::Check;
+use crate::kit::{Hidden, Judged, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
+use crate::report::{Severity, Subject};
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
+use crate::words::number;
+
+pub(super) static CHECK: Check = Check {
+    code: "OPT_BALANCE_003",
+    slug: "subscription-hotspot",
+    title: "a server has far more subscriptions than its peers",
+    severity: Severity::Info,
+    category: "Saturation",
+    required: &[&[Endpoint::VARZ], &[Endpoint::ROUTEZ]],
+    thresholds: &[&FACTOR, &LEAST, &SETTLE_AFTER],
+    scan: scan::<SubscriptionHotspot>(),
+    page: include_str!("opt_balance_003_subscription_hotspot.md"),
+    ..ON_SERVERS
+};
+
+static FACTOR: Threshold =
+    Threshold::percent("factor", 200, "share of the average at which a server is reported");
+
+static LEAST: Threshold =
+    Threshold::count("least", 1000, "subscriptions above the average that it takes");
+
+struct SubscriptionHotspot;
+
+impl RowCheck for SubscriptionHotspot {
+    type Table = Server;
+    type Past = Open;
+    const COLUMNS: &'static [&'static Declared] = &[
+        server::SUBSCRIPTIONS.declared(),
+        route::SUBSCRIPTIONS.declared(),
+        server::START.declared(),
+        server::NOW.declared(),
+        server::JETSTREAM.declared(),
+    ];
+
+    fn judge(seen: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
+        let Some(members) = Members::of(seen, false, at)? else {
+            return Ok(Outcome::NotApplicable);
+        };
+        let values = members.values(own_subscriptions)?;
+        let (own, average) = (values[0], average(&values));
+        if !is_hot((own, average), [&FACTOR, &LEAST], open, at) {
+            return Ok(Outcome::Ok);
+        }
+        let step = Phrase::from("find the clients with the most subscriptions on ")
+            .subject()
+            .text(", and spread them or use wildcards");
+        let claim = Claim::new(Verb::HAVE, "far more subscriptions than its peers", step)
+            .run(Command::new("nats server report connections --host={server} --sort=subs"))
+            .detail(format!("{}, against an average of {}", number(own), number(average)))
+            .explained_by("OPT_BALANCE_002", Subject::clone(seen.subject()));
+        members.finding(claim, &values).into()
+    }
+}
+
+fn own_subscriptions(one: &Seen<'_, Server>) -> Result<u64, Hidden> {
+    let all = one.get(server::SUBSCRIPTIONS)?;
+    one.routes()?
+        .1
+        .try_fold(all, |own, route| Ok(own.saturating_sub(route.get(route::SUBSCRIPTIONS)?)))
+}

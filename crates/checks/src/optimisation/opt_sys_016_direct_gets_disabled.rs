@@ -1,0 +1,54 @@
+//! `OPT_SYS_016`: a stream that is read by subject does not allow direct gets.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Stream, stream};
+
+use crate::check::Check;
+use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::report::{Severity, Subject};
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "OPT_SYS_016",
+    slug: "direct-gets-disabled",
+    title: "a stream that is read by subject does not allow direct gets",
+    severity: Severity::Info,
+    category: "Performance",
+
+    scan: scan::<DirectGetsDisabled>(),
+    page: include_str!("opt_sys_016_direct_gets_disabled.md"),
+    ..ON_STREAMS
+};
+
+struct DirectGetsDisabled;
+
+impl RowCheck for DirectGetsDisabled {
+    type Table = Stream;
+    type Past = ();
+    const COLUMNS: &'static [&'static Declared] = &[
+        stream::ALLOW_DIRECT.declared(),
+        stream::MAX_MSGS_PER_SUBJECT.declared(),
+        stream::REPLICAS.declared(),
+        stream::SEALED.declared(),
+    ];
+
+    fn judge(stream: &Seen<'_, Stream>, (): &mut (), _: &Judging<'_>) -> Judged {
+        let row = stream.row()?;
+        let is_lookup = stream.subject().short_name().starts_with("KV_")
+            || (row.get(stream::MAX_MSGS_PER_SUBJECT)? == 1 && row.get(stream::REPLICAS)? > 1);
+        if !is_lookup || row.get(stream::SEALED)? {
+            return Ok(Outcome::NotApplicable);
+        }
+        if row.get(stream::ALLOW_DIRECT)? {
+            return Ok(Outcome::Ok);
+        }
+        let step = Phrase::from("set allow_direct on ")
+            .subject()
+            .text(", unless readers must see their own writes at once");
+        let claim = Claim::new(Verb::HAVE, "direct gets disabled", step)
+            .run(Command::new("nats stream edit {stream} --allow-direct --dry-run"))
+            .detail("only the leader answers gets")
+            .explained_by("OPT_IDLE_002", Subject::clone(stream.subject()));
+        Bad::of(Severity::Info, claim).into()
+    }
+}

@@ -1,0 +1,71 @@
+//! `OPT_SYS_018`: a stream has very many interior deletes.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Stream, stream};
+
+use crate::check::Check;
+use crate::jetstream::interior_deletes;
+use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::report::Severity;
+use crate::settings::Threshold;
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
+use crate::words::{number, quantity};
+
+pub(super) static CHECK: Check = Check {
+    code: "OPT_SYS_018",
+    slug: "high-interior-deletes",
+    title: "a stream has very many interior deletes",
+    severity: Severity::Warning,
+    category: "Saturation",
+    thresholds: &[&DELETES],
+    scan: scan::<HighInteriorDeletes>(),
+    page: include_str!("opt_sys_018_high_interior_deletes.md"),
+    ..ON_STREAMS
+};
+
+static DELETES: Threshold = Threshold::count(
+    "deletes",
+    1_000_000,
+    "deleted messages between the first and the last one at which it is reported",
+);
+
+struct HighInteriorDeletes;
+
+impl RowCheck for HighInteriorDeletes {
+    type Table = Stream;
+    type Past = ();
+    const COLUMNS: &'static [&'static Declared] = &[
+        stream::FIRST_SEQ.declared(),
+        stream::LAST_SEQ.declared(),
+        stream::MESSAGES.declared(),
+        stream::STORAGE.declared(),
+        stream::SEALED.declared(),
+    ];
+
+    fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
+        let row = stream.row()?;
+        if row.get(stream::SEALED)? || row.get(stream::STORAGE)? != "file" {
+            return Ok(Outcome::NotApplicable);
+        }
+        let (deleted, messages, most) =
+            (interior_deletes(&row)?, row.get(stream::MESSAGES)?, at.settings.count(&DELETES));
+        at.measure(
+            stream.subject(),
+            Reading::count("interior deletes", deleted).limit("threshold", most),
+        );
+        if deleted < most || deleted <= messages {
+            return Ok(Outcome::Ok);
+        }
+        let step = Phrase::from("find the old messages that hold back the first sequence of ")
+            .subject()
+            .text(", and rewrite them or set max_age");
+        let claim = Claim::new(Verb::HAVE, "very many interior deletes", step)
+            .run(Command::new("nats stream state {stream}"))
+            .detail(format!(
+                "{} deleted among {}",
+                number(deleted),
+                quantity(messages, "message", "messages")
+            ));
+        Bad::of(Severity::Warning, claim).detail("deleted", deleted).into()
+    }
+}

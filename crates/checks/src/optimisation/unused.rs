@@ -1,0 +1,69 @@
+//! Consumers that nobody uses.
+
+use jiff::Timestamp;
+use nats_hindsight_model::rows::Row;
+use nats_hindsight_model::rows::tables::{
+    Consumer, JetStream, Stream, consumer, jetstream, stream,
+};
+
+use super::account_of;
+use crate::kit::{Bad, Gain, Hidden, Seen, unprocessed};
+use crate::report::Severity;
+use crate::verdict::{Claim, Command, Phrase, Verb, millis_between};
+use crate::words::{family, no_less_than};
+
+/// Whether a consumer is durable and not paused. Ephemeral consumers remove themselves.
+pub(super) fn is_meant_to_run(row: &Row<'_, Consumer>) -> Result<bool, Hidden> {
+    Ok(!row.get(consumer::DURABLE)?.is_empty() && !row.get(consumer::PAUSED)?)
+}
+
+/// The time after which a consumer certainly delivered nothing. A restart can only make it later.
+pub(super) fn last_delivery(row: &Row<'_, Consumer>) -> Option<Timestamp> {
+    let created = || {
+        row.get(consumer::CREATED)
+            .ok()
+            .filter(|_| row.get(consumer::DELIVERED).is_ok_and(|it| it == 0))
+    };
+    row.get(consumer::DELIVERED_AT).ok().or_else(created)
+}
+
+/// The finding that a consumer has had no client since a time. A work queue or interest stream keeps every message for it.
+pub(super) fn abandoned(
+    seen: &Seen<'_, Consumer>,
+    what: &str,
+    (since, now): (Timestamp, Timestamp),
+) -> Result<Bad, Hidden> {
+    let (stream, pending) = (seen.row()?.above::<Stream>(), seen.get(consumer::PENDING)?);
+    let holds_back = stream.get(stream::RETENTION)? != "limits";
+    let step = Phrase::from("check whether any application still needs ").subject();
+    let held = if holds_back { ", which the stream must keep" } else { "" };
+    let claim = Claim::new(Verb::BE, what, step)
+        .run(Command::new("nats consumer info {stream} {consumer}"))
+        .then("start its client, or delete it")
+        .detail(format!(
+            "no delivery for {}, {}{held}",
+            no_less_than(millis_between(since, now)),
+            unprocessed(pending)
+        ))
+        .same_as("HINT_025");
+    if holds_back {
+        let held = u128::from(stream.get(stream::BYTES)?) * u128::from(pending)
+            / u128::from(stream.get(stream::MESSAGES)?.max(pending).max(1));
+        let held =
+            u64::try_from(held).unwrap_or(u64::MAX).saturating_mul(stream.get(stream::REPLICAS)?);
+        return Ok(Bad::of(Severity::Warning, claim).since(since).gain(held, Gain::Bytes));
+    }
+    let name = seen.subject().short_name();
+    let claim = claim
+        .explained_by_any("HINT_022", seen.stream_subject().filter(|_| family(name) != name))
+        .explained_by_any("OPT_IDLE_002", seen.stream_subject());
+    Ok(Bad::of(Severity::Info, claim.explained_by("OPT_IDLE_005", account_of(seen.subject())))
+        .since(since))
+}
+
+/// Whether a stream has stored no message for this long. `OPT_IDLE_002` also asks whether it is read.
+pub(super) fn is_unwritten(row: &Row<'_, Stream>, for_ms: i64) -> Result<bool, Hidden> {
+    let written = row.get(stream::LAST_TS)?;
+    let last = row.get(stream::CREATED).map_or(written, |created| created.max(written));
+    Ok(millis_between(last, row.above::<JetStream>().get(jetstream::NOW)?) >= for_ms)
+}

@@ -1,0 +1,57 @@
+//! `HINT_030`: servers run a release line that no longer gets fixes.
+
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::{Server, server};
+
+use super::running::{by_release, ended, finding, if_known, today};
+use crate::check::Check;
+use crate::kit::{ClusterCheck, Judged, ON_CLUSTERS, Seen, scan_clusters};
+use crate::report::Severity;
+use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
+
+pub(super) static CHECK: Check = Check {
+    code: "HINT_030",
+    slug: "release-out-of-support",
+    title: "servers run a release line that no longer gets fixes",
+    severity: Severity::Info,
+    category: "Consistency",
+
+    scan: scan_clusters::<ReleaseOutOfSupport>(),
+    page: include_str!("hint_030_release_out_of_support.md"),
+    ..ON_CLUSTERS
+};
+
+struct ReleaseOutOfSupport;
+
+impl ClusterCheck for ReleaseOutOfSupport {
+    type Past = ();
+    const COLUMNS: &'static [&'static Declared] = &[server::VERSION.declared()];
+
+    fn judge(servers: &[Seen<'_, Server>], (): &mut (), at: &Judging<'_>) -> Judged {
+        let (running, data) = (by_release(servers)?, at.settings.releases());
+        let is_over = |(release, servers)| Some((release, servers, ended(release, at)?));
+        let Some((release, servers, end)) =
+            running.iter().map(|(release, servers)| (*release, servers)).find_map(is_over)
+        else {
+            return if_known(&running, at);
+        };
+        let supported = data
+            .lines_after(release)
+            .filter(|line| line.since <= today(at))
+            .last()
+            .map(|line| line.latest.line());
+        let (major, minor) = supported.unwrap_or_default();
+        let step =
+            Phrase::from("plan the upgrade of ").subject().text(&format!(" to {major}.{minor}"));
+        let claim = Claim::new(
+            Verb::RUN,
+            Phrase::default().name(&release.to_string()).text(", which is out of support"),
+            step,
+        )
+        .run(Command::new("nats server list"))
+        .together("a release that is out of support")
+        .detail(format!("no fixes since {end}"))
+        .same_as("HINT_029");
+        finding(Severity::Info, claim, servers, at).detail("support_ended", end.to_string()).into()
+    }
+}

@@ -1,0 +1,19 @@
+//! Checks about what a release of nats-server is known for.
+
+mod hint_029_release_advisories;
+mod hint_030_release_out_of_support;
+mod hint_031_release_known_defect;
+mod hint_032_downgrade;
+mod hint_033_upgrade_skips_minor;
+mod running;
+
+use crate::check::Check;
+
+/// The family.
+pub const CHECKS: &[&Check] = &[
+    &hint_029_release_advisories::CHECK,
+    &hint_030_release_out_of_support::CHECK,
+    &hint_031_release_known_defect::CHECK,
+    &hint_032_downgrade::CHECK,
+    &hint_033_upgrade_skips_minor::CHECK,
+];

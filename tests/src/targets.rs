@@ -175,6 +175,16 @@ pub fn log(bytes: &[u8]) {
     file(bytes);
 }
 
+/// Any text, read as Kubernetes objects. The result is repeatable, and the property of [`file`] holds.
+///
+/// # Panics
+/// If the reader has a defect.
+pub fn platform(bytes: &[u8]) {
+    let read = || nats_hindsight_bundle::platform::read(&mut &*bytes, &"fuzz".into());
+    assert_eq!(format!("{:?}", read()), format!("{:?}", read()));
+    file(bytes);
+}
+
 /// A whole file. Bytes that are text are lines: they are first packed into frames with valid
 /// checksums, so that the code after the checksums is tested, too.
 ///

@@ -41,8 +41,8 @@ fn every_check_has_cases_of_every_kind() {
     let there: BTreeSet<(String, String)> =
         cases::all().into_iter().map(|case| (case.code, case.kind.to_owned())).collect();
     let mut lacking = Vec::new();
-    // Cases edit epochs. `recorded/logs` tests the checks on logs.
-    for check in registry::all().into_iter().filter(|check| !check.reads_only_logs()) {
+    // Cases edit epochs. `recorded/logs` and `recorded/platform` test the other checks.
+    for check in registry::all().into_iter().filter(|check| check.reads_epochs()) {
         for kind in KINDS {
             if !there.contains(&(check.code.to_owned(), kind.to_owned())) {
                 lacking.push(format!("{} has no case {kind}_*.toml", check.code));

@@ -120,6 +120,7 @@ pub fn subject_name(subject: &Subject) -> String {
         }
         Subject::Account { account_id, .. } => account_id.to_string(),
         Subject::MetaGroup { domain } => format!("meta group {domain}").trim_end().to_owned(),
+        Subject::Workload { workload } => workload.to_string(),
         Subject::Other => String::new(),
     }
 }

@@ -13,6 +13,7 @@
 mod compare;
 pub mod diff;
 mod logged;
+mod pods;
 mod says;
 mod things;
 pub mod timeline;

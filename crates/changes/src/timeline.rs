@@ -12,8 +12,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::compare::{Change, What, compare};
-use crate::logged;
 use crate::things::{Thing, Things, add, tables};
+use crate::{logged, pods};
 
 /// Something that happened.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
@@ -73,13 +73,22 @@ pub enum Kind {
         /// The server by whose clock its time is; null if that is UTC.
         clock: Option<String>,
     },
+    /// The container of a server or a service started or ended, by the clock of its node.
+    Pod {
+        /// `namespace/name`.
+        pod: String,
+        /// Why it ended, such as `OOMKilled`; null for a start.
+        reason: Option<String>,
+        /// Its exit code; null for a start.
+        exit_code: Option<i64>,
+    },
 }
 
 impl Kind {
     const fn rank(&self) -> u8 {
         match self {
             Self::Pause => 0,
-            Self::Change(_) | Self::Logged { .. } => 1,
+            Self::Change(_) | Self::Logged { .. } | Self::Pod { .. } => 1,
             Self::Opened { .. } => 2,
             Self::Closed { .. } => 3,
         }
@@ -97,6 +106,7 @@ pub fn timeline(
 ) -> Result<Vec<Happened>, ExportError> {
     let report = engine::analyze(intake, &judging, progress)?;
     let mut all: Vec<Happened> = report.systems.iter().flat_map(of_report).collect();
+    all.extend(report.systems.iter().flat_map(pods::of));
     all.extend(engine::logs(intake, judging.threads)?.iter().flat_map(logged::of));
     all.extend(changes(intake, judging, progress)?);
     // What changed comes before what it led to.

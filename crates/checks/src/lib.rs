@@ -22,6 +22,7 @@ pub mod leaf;
 pub mod meta;
 pub mod optimisation;
 pub mod own;
+pub mod platform;
 pub mod release;
 pub mod server;
 pub mod service;
@@ -44,6 +45,7 @@ pub const FAMILIES: &[&[&Check]] = &[
     leaf::CHECKS,
     meta::CHECKS,
     optimisation::CHECKS,
+    platform::CHECKS,
     release::CHECKS,
     server::CHECKS,
     service::CHECKS,

@@ -103,6 +103,8 @@ pub(crate) fn no_epoch(found: usize) -> &'static str {
 pub(crate) fn without_epochs(intake: &Intake) -> &'static str {
     if intake.has_logs() {
         "found only server logs, and this needs a recording; `hindsight analyze` reads them"
+    } else if intake.platform().is_some() {
+        "found only Kubernetes objects, and this needs a recording; `hindsight analyze` reads them"
     } else {
         "found no recording that can be read; `hindsight inspect` says why"
     }

@@ -56,7 +56,7 @@ fn duration(text: &str) -> Result<SignedDuration, String> {
 pub(crate) fn run(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, CliError> {
     let options = loader.options(args.config.as_deref(), &[])?;
     let intake = sources::open(&args.sources)?;
-    if intake.epochs.is_empty() && !intake.has_logs() {
+    if intake.epochs.is_empty() && !intake.has_logs() && intake.platform().is_none() {
         print_message("error", sources::no_epoch(intake.inputs.len() + intake.problems.len()));
         return Ok(ExitCode::from(3));
     }
@@ -123,7 +123,8 @@ fn say_what_was_read(intake: &Intake, all: &[Happened]) {
     let read = match (intake.has_logs(), intake.epochs.is_empty()) {
         (true, true) => "server logs".to_owned(),
         (true, false) => format!("{epochs} and server logs"),
-        _ => epochs,
+        (false, true) => "Kubernetes objects".to_owned(),
+        (false, false) => epochs,
     };
     let clocks = all.iter().filter_map(|one| {
         if let Kind::Logged { clock, .. } = &one.what { clock.clone() } else { None }
@@ -177,6 +178,7 @@ fn line(one: &Happened, format: Format) -> String {
         Kind::Closed { finding, .. } => ("over", finding.as_str()),
         Kind::Change(_) => ("change", ""),
         Kind::Logged { .. } => ("log", ""),
+        Kind::Pod { .. } => ("pod", ""),
         Kind::Pause => ("pause", ""),
     };
     let says = format.prose(&one.says);

@@ -3,6 +3,7 @@
 use nats_hindsight_analyzer::report::{Finding, Problem, SystemReport, Unknown};
 use serde_json::json;
 
+use crate::pods;
 use crate::table::{Kind, Row, Table, Value};
 
 /// A table whose rows come from the report.
@@ -13,6 +14,7 @@ pub(crate) enum Judged {
     Checks,
     Epochs,
     Problems,
+    Pods,
 }
 
 const SYSTEM: (&str, Kind, &str) = ("system", Kind::Text, "Label of the system.");
@@ -95,8 +97,8 @@ const PROBLEMS: [(&str, Kind, &str); 5] = [
 ];
 
 impl Judged {
-    pub(crate) const ALL: [Self; 5] =
-        [Self::Findings, Self::Unknowns, Self::Checks, Self::Epochs, Self::Problems];
+    pub(crate) const ALL: [Self; 6] =
+        [Self::Findings, Self::Unknowns, Self::Checks, Self::Epochs, Self::Problems, Self::Pods];
 
     pub(crate) fn table(self) -> Table {
         match self {
@@ -107,6 +109,9 @@ impl Judged {
             }
             Self::Checks => Table::new("checks", "How often a check judged what.", &CHECKS),
             Self::Epochs => Table::new("epochs", "An epoch of a system.", &EPOCHS),
+            Self::Pods => {
+                Table::new("pods", "A Kubernetes pod of a server or a service.", &pods::COLUMNS)
+            }
             Self::Problems => {
                 Table::new("problems", "Something wrong with the recording itself.", &PROBLEMS)
             }
@@ -150,6 +155,7 @@ impl Judged {
                 system.epochs.iter().map(row).collect()
             }
             // They may concern no system.
+            Self::Pods => pods::rows(&label(), system),
             Self::Problems => Vec::new(),
         }
     }

@@ -12,12 +12,14 @@
 //! | `recorded` | rows of replies, and how each request went |
 //! | `judged` | rows of the report |
 //! | `logged` | rows of server logs |
+//! | `pods` | rows of the Kubernetes pods that are joined to a system |
 //! | [`output`] | files, in each format |
 
 mod judged;
 pub mod list;
 mod logged;
 pub mod output;
+mod pods;
 mod recorded;
 mod repeated;
 mod run;

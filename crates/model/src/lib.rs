@@ -30,6 +30,8 @@ pub mod intake;
 pub mod logs;
 pub mod order;
 mod parts;
+#[doc(hidden)]
+pub mod platform;
 mod renamed;
 pub mod roster;
 pub mod rows;

@@ -13,6 +13,7 @@ pub mod markdown;
 pub mod not_seen;
 mod overview;
 pub mod page;
+mod platform;
 pub mod prometheus;
 mod row;
 pub mod sarif;

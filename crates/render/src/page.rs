@@ -45,6 +45,7 @@ pub fn index(checks: &[&Check]) -> String {
 
 fn facts(check: &Check) -> Vec<(&'static str, String)> {
     let scan = match check.scan {
+        _ if check.platform_rule().is_some() => "Kubernetes objects",
         _ if check.reads_only_logs() => "the lines of server logs",
         Scan::Epoch(_) => "each epoch by itself",
         Scan::Follow(_) => "the sequence of epochs; a single epoch shows only part of it",
@@ -57,9 +58,7 @@ fn facts(check: &Check) -> Vec<(&'static str, String)> {
         ("Requires", required(check)),
         ("Also uses", names(check.enriching, ", ")),
     ];
-    facts.retain(|(label, _)| {
-        !check.reads_only_logs() || !["Requires", "Also uses"].contains(label)
-    });
+    facts.retain(|(label, _)| check.reads_epochs() || !["Requires", "Also uses"].contains(label));
     let kinds = CATALOGUE.iter().filter(|entry| entry.feeds.contains(&check.code));
     let kinds: Vec<String> = kinds.map(|entry| entry.name.to_owned()).collect();
     if check.log_rule().is_some() {

@@ -170,6 +170,7 @@ fn path(system: &str, subject: &Subject) -> String {
         Subject::Cluster { .. }
         | Subject::LeafNode { .. }
         | Subject::MetaGroup { .. }
+        | Subject::Workload { .. }
         | Subject::Other => "",
     };
     let parts = [system, subject.kind(), owner, subject.short_name()];

@@ -30,6 +30,7 @@ pub(crate) fn name(subject: &Subject) -> String {
         Subject::Account { account, .. } => format!("account {account}"),
         Subject::MetaGroup { domain } if domain.is_empty() => "meta group".to_owned(),
         Subject::MetaGroup { domain } => format!("meta group of domain {domain}"),
+        Subject::Workload { workload } => format!("workload {workload}"),
         Subject::Other => "a kind of subject that this release does not know".to_owned(),
     }
 }

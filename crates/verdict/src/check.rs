@@ -9,6 +9,7 @@ use nats_hindsight_model::logs::Scene;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
 
+use crate::platform::PlatformRule;
 use crate::report::Severity;
 use crate::verdict::{Hearing, Judging};
 
@@ -117,6 +118,20 @@ impl Check {
         self.required.is_empty() && self.log_rule().is_some()
     }
 
+    /// How it judges Kubernetes workloads, if that is what it does.
+    #[doc(hidden)]
+    pub fn platform_rule(&self) -> Option<PlatformRule> {
+        match &self.scan {
+            Scan::Follow(follow) => follow.platform,
+            Scan::Epoch(_) => None,
+        }
+    }
+
+    /// Whether it judges epochs, and not only logs or Kubernetes objects.
+    pub fn reads_epochs(&self) -> bool {
+        !self.reads_only_logs() && self.platform_rule().is_none()
+    }
+
     /// The kinds of its subjects, each with the endpoints it requires.
     pub fn kinds(&self) -> Vec<Kind> {
         match &self.scan {
@@ -156,6 +171,7 @@ impl Scan {
             columns: T::COLUMNS,
             definition: None,
             logs: None,
+            platform: None,
         })
     }
 
@@ -171,6 +187,13 @@ impl Scan {
     #[doc(hidden)]
     pub const fn only_logs(rule: LogRule) -> Self {
         Self::follow::<NoEpochs>().and_logs(rule)
+    }
+
+    /// For a check that judges Kubernetes workloads.
+    #[doc(hidden)]
+    pub const fn only_platform(rule: PlatformRule) -> Self {
+        let Self::Follow(follow) = Self::follow::<NoEpochs>() else { unreachable!() };
+        Self::Follow(SequenceCheck { platform: Some(rule), ..follow })
     }
 }
 
@@ -247,6 +270,8 @@ pub struct SequenceCheck {
     pub definition: Option<&'static (dyn Any + Sync + Send + RefUnwindSafe)>,
     #[doc(hidden)]
     pub logs: Option<LogRule>,
+    #[doc(hidden)]
+    pub platform: Option<PlatformRule>,
 }
 
 fn judge<T: Follow>(state: &mut dyn Any, facts: &dyn Any, out: &mut Judging<'_>) {

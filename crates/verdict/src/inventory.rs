@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use nats_hindsight_model::platform::Joined;
 use serde::Deserialize;
 
 use crate::releases::Releases;
@@ -18,6 +19,10 @@ pub struct Inventory {
     /// What is known about releases, if it is not the built-in data.
     #[serde(skip)]
     pub releases: Option<Arc<Releases>>,
+    /// The Kubernetes workloads of the system under judgement. The engine sets them.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub platform: Option<Arc<Joined>>,
 }
 
 /// A cluster that should be there.

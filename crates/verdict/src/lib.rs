@@ -8,6 +8,8 @@
 pub mod check;
 pub mod inventory;
 pub mod plain;
+#[doc(hidden)]
+pub mod platform;
 pub mod releases;
 mod renamed;
 pub mod report;

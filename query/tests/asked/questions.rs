@@ -26,6 +26,10 @@ fn questions() -> Vec<String> {
 #[test]
 fn every_question_of_the_page_has_an_answer() {
     let fleet = fleet(1);
+    // The recordings of the fleet have neither logs nor Kubernetes objects.
+    for (system, name) in [("logs", "logs/crash-loop"), ("pods", "platform/server_oom_killed")] {
+        symlink(fixture(name), fleet.path().join(format!("system={system}"))).unwrap();
+    }
     let questions = questions();
     assert!(questions.len() >= 20, "{}", questions.len());
     for question in questions {

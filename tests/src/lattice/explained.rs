@@ -93,6 +93,6 @@ fn names(subject: &Subject, name: &str) -> bool {
         Subject::Consumer { stream, consumer, .. } => stream == name || consumer == name,
         Subject::Account { account_id, .. } => account_id == name,
         Subject::MetaGroup { domain } => domain == name,
-        Subject::Other => false,
+        Subject::Workload { .. } | Subject::Other => false,
     }
 }

@@ -141,6 +141,7 @@ fn word(check: &Check, subject: &Subject) -> String {
         Subject::Account { .. }
         | Subject::Gateway { .. }
         | Subject::MetaGroup { .. }
+        | Subject::Workload { .. }
         | Subject::Other => "-".to_owned(),
     }
 }

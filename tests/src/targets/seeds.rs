@@ -14,7 +14,7 @@ use crate::recording::scenarios;
 const LARGEST: usize = 24 << 10;
 
 /// The seeds of every target, by its name.
-pub fn all() -> [(&'static str, Vec<Vec<u8>>); 7] {
+pub fn all() -> [(&'static str, Vec<Vec<u8>>); 8] {
     [
         ("frame", frames()),
         ("record", records()),
@@ -22,6 +22,7 @@ pub fn all() -> [(&'static str, Vec<Vec<u8>>); 7] {
         ("json", replies()),
         ("pasted", tickets()),
         ("log", logs()),
+        ("platform", objects()),
         ("file", [recordings(), tickets()].concat()),
     ]
 }
@@ -52,6 +53,21 @@ pub fn logs() -> Vec<Vec<u8>> {
         all.push((first.to_owned() + &wrapped.collect::<String>()).into_bytes());
     }
     all
+}
+
+/// Kubernetes objects: each with its neighbors in a list, as JSON, as YAML and before the log section of a dump.
+pub fn objects() -> Vec<Vec<u8>> {
+    let list = std::fs::read(fixtures().join("platform/healthy/kubectl-get.json"));
+    let list: Value = serde_json::from_slice(&list.unwrap_or_default()).unwrap_or_default();
+    let items = list["items"].as_array().map_or(&[][..], Vec::as_slice);
+    let section = "logs for container nats of pod messaging/nats-0 ====";
+    let forms = items.windows(2).step_by(2).flat_map(|items| {
+        let list = serde_json::json!({"apiVersion": "v1", "items": items, "kind": "List"});
+        let log = "[7] 2026/12/26 02:54:31.000001 [INF] Starting nats-server";
+        let dump = format!("{list}\n==== START {section}\n{log}\n==== END {section}\n");
+        [list.to_string(), serde_saphyr::to_string(&list).unwrap_or_default(), dump]
+    });
+    forms.map(String::into_bytes).collect()
 }
 
 /// What stands before the first line, and the form of each.

@@ -201,6 +201,7 @@ const ADDED: &[(&str, &[&str])] = &[
     ("CLUSTER_006", &["IP", "STOP"]),
     ("CLUSTER_001", &["JS_MEMORY", "CONNECTIONS", "SUBSCRIPTIONS"]),
     ("HINT_006", &["NOW"]),
+    ("HINT_007", &["START"]),
     // Those of a finding, of which the recording has none.
     ("HINT_022", &["CREATED", "DELIVERED", "DELIVERED_AT", "NAME", "NOW"]),
     ("HINT_025", &["DELIVERED_AT", "NOW"]),

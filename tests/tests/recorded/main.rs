@@ -40,6 +40,7 @@ mod overview;
 mod own_checks;
 mod page;
 mod parity;
+mod platform;
 mod properties;
 mod registry;
 mod released;

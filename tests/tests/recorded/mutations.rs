@@ -120,6 +120,11 @@ fn mutated_tickets_break_no_rule() {
 }
 
 #[test]
+fn mutated_kubernetes_objects_break_no_rule() {
+    run(&seeds::objects(), 400, targets::platform);
+}
+
+#[test]
 fn mutated_logs_break_no_rule() {
     run(&seeds::logs(), 600, targets::log);
 }

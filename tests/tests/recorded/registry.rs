@@ -71,7 +71,7 @@ fn no_check_has_unwritten_parts() {
 fn every_check_requires_known_endpoints() {
     for check in registry::all() {
         assert!(
-            !check.required.is_empty() || check.reads_only_logs(),
+            !check.required.is_empty() || !check.reads_epochs(),
             "{} requires nothing",
             check.code
         );

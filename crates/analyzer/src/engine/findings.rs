@@ -1,10 +1,17 @@
 //! Makes findings for the report from intervals.
 
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
 use super::intervals::{Interval, Intervals};
 use crate::aliases;
 use crate::check::Check;
-use crate::report::{Evidence, Finding, Sentence, Subject, VerdictRun, digest, fingerprint};
-use crate::verdict::Fact;
+use crate::report::{
+    Change, Evidence, Finding, Moment, Opened, Sentence, Severity, Subject, VerdictRun, digest,
+    fingerprint,
+};
+use crate::verdict::{Claim, Fact};
 
 /// Most facts in one finding.
 pub(super) const MAX_EVIDENCE: usize = 50;
@@ -123,4 +130,64 @@ pub(super) fn around(runs: &[VerdictRun], epoch: usize) -> Vec<VerdictRun> {
         |runs: &[VerdictRun]| Some(VerdictRun(runs.first()?.0, runs.last()?.1, "omitted"));
     let (before, after) = (omitted(&runs[..from]), omitted(&runs[to..]));
     before.into_iter().chain(runs[from..to].iter().copied()).chain(after).collect()
+}
+
+/// What a check found in a log or in Kubernetes objects, and not in epochs.
+pub(super) struct Outside {
+    pub(super) subject: Subject,
+    pub(super) kind: &'static str,
+    pub(super) severity: Severity,
+    pub(super) claim: Claim,
+    pub(super) details: Value,
+    pub(super) evidence: Vec<Evidence>,
+    pub(super) opened: Moment,
+    pub(super) last_seen: Moment,
+    pub(super) verdicts: Vec<VerdictRun>,
+}
+
+/// An open finding without its id.
+pub(super) fn of_outside(check: &'static Check, outside: Outside, with_figures: bool) -> Finding {
+    let Outside { subject, kind, severity, claim, details, evidence, opened, last_seen, verdicts } =
+        outside;
+    Finding {
+        code: check.code,
+        slug: check.slug,
+        aliases: aliases::of(check.code),
+        severity,
+        category: check.category,
+        fingerprint: fingerprint(check.code, &subject),
+        subject,
+        title: check.title,
+        says: Sentence::default(),
+        first_said: None,
+        first_claim: Some(Box::new(claim.clone())),
+        summary: String::new(),
+        sure: claim.certainty(0),
+        steps: Vec::new(),
+        commands: Vec::new(),
+        why: why_it_matters(check.page).filter(|_| with_figures),
+        measure: None,
+        momentary: claim.is_event(),
+        explained_by: None,
+        also_explained_by: Vec::new(),
+        told_by: None,
+        claim,
+        clock: None,
+        verdicts,
+        gaps: Vec::new(),
+        flaps: 0,
+        changes: vec![Change {
+            moment: opened.clone(),
+            severity,
+            face: BTreeMap::from([("kind", kind.into())]),
+        }],
+        opened: Opened { moment: opened, last_ok: None, last_good: None, at_or_before: false },
+        last_seen,
+        closed: None,
+        details,
+        evidence,
+        omitted: 0,
+        worst_severity: severity,
+        id: String::new(),
+    }
 }

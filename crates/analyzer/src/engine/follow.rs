@@ -153,6 +153,7 @@ impl<'a> Follower<'a> {
             logs: Vec::new(),
             unknown_lines: Vec::new(),
             clock: None,
+            platform: None,
             range: None,
             system: self.timeline.label.clone(),
             headline: Headline::default(),

@@ -8,6 +8,7 @@ use jiff::Timestamp;
 use nats_hindsight_model::decode::DecodeCache;
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_model::logs::SystemLogs;
+use nats_hindsight_model::platform::{Joined, Platform};
 use nats_hindsight_model::rows::Layout;
 use nats_hindsight_model::systems::System;
 use rayon::ThreadPool;
@@ -20,9 +21,10 @@ use super::overview::Unread;
 use super::prefetch::Prefetch;
 use super::range::Range;
 use super::timeline::{Judged, Timeline, Track};
-use super::{Progress, Stopped, places};
+use super::{Progress, Stopped, places, platform};
 use crate::check::Check;
 use crate::pace::Pace;
+use crate::report::EpochRow;
 use crate::verdict::EpochContext;
 
 /// Epochs after which the cache drops decoded bodies that did not occur again.
@@ -48,11 +50,14 @@ pub(super) struct Job<'a> {
 impl Job<'_> {
     /// Judges one system. `done` counts the epochs of all systems.
     pub(super) fn judge(&self, system: &System, done: &mut usize) -> Result<Judged, Stopped> {
+        let options =
+            platform::join(self.intake, system, self.pool).map(|it| self.options.with_platform(it));
+        let options = options.as_ref().unwrap_or(self.options);
         let tracks = (0..system.tracks.len()).map(|track| self.track(system, track)).collect();
         let mut timeline =
-            Timeline::new(system.label.clone(), self.checks, self.options, self.extent, tracks);
+            Timeline::new(system.label.clone(), self.checks, options, self.extent, tracks);
         let contexts = contexts(system, self.intake);
-        let shown = Range::last(self.options, contexts.iter().map(|context| context.time));
+        let shown = Range::last(options, contexts.iter().map(|context| context.time));
         let sampler = Sampler::new(self.checks, self.extent, shown);
         let extent = (self.extent, Some(&sampler));
         let prefetch = Prefetch::of(self.window(system));
@@ -71,14 +76,7 @@ impl Job<'_> {
                     let (index, cache, prefetch) = (&self.intake.epochs[*at], &cache, &prefetch);
                     scope.spawn_fifo(move |_| {
                         prefetch.fill(epoch, || {
-                            observe(
-                                index,
-                                self.checks,
-                                &self.options.settings,
-                                extent,
-                                context,
-                                cache,
-                            )
+                            observe(index, self.checks, &options.settings, extent, context, cache)
                         });
                     });
                 };
@@ -108,12 +106,36 @@ impl Job<'_> {
         Ok(judged)
     }
 
-    /// Judges a system of which there are only logs.
-    pub(super) fn judge_logs(&self, logs: &SystemLogs) -> Judged {
+    /// Judges a system of which there are only logs. `is_first` says that the input has no system before it.
+    pub(super) fn judge_logs(&self, logs: &SystemLogs, is_first: bool) -> Judged {
+        let joined = self.intake.platform().map(|view| platform::join_logs(view, logs, is_first));
+        self.without_epochs((&logs.label, slices(logs)), Some(logs), joined)
+    }
+
+    /// Judges an input that has nothing but Kubernetes objects.
+    pub(super) fn judge_platform(&self, view: &Platform) -> Judged {
+        self.without_epochs(
+            (platform::LABEL, vec![platform::moment(view)]),
+            None,
+            Some(view.alone(0)),
+        )
+    }
+
+    fn without_epochs(
+        &self,
+        (label, rows): (&str, Vec<EpochRow>),
+        logs: Option<&SystemLogs>,
+        joined: Option<Joined>,
+    ) -> Judged {
+        let options = joined.map(|joined| self.options.with_platform(joined));
+        let options = options.as_ref().unwrap_or(self.options);
         let timeline =
-            Timeline::new(logs.label.clone(), self.checks, self.options, self.extent, Vec::new());
-        let unread = self.unread.get_or_init(|| Unread::of(self.intake));
-        timeline.finish(slices(logs), (unread, Some(logs)), self.pool)
+            Timeline::new(label.to_owned(), self.checks, options, self.extent, Vec::new());
+        timeline.finish(
+            rows,
+            (self.unread.get_or_init(|| Unread::of(self.intake)), logs),
+            self.pool,
+        )
     }
 
     /// How many epochs are observed ahead: for each thread one in the making and one that waits. More

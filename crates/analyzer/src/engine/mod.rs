@@ -38,6 +38,7 @@ mod observe;
 mod options;
 mod overview;
 mod places;
+mod platform;
 mod prefetch;
 mod range;
 mod report;
@@ -231,10 +232,12 @@ fn each_judged(
         }
     }
     let (logs, of_zones) = joined();
-    for logs in logs.iter().filter(|logs| systems.iter().all(|system| system.label != logs.label)) {
-        if each(job.judge_logs(logs)).is_break() {
-            return Err(EngineError::Stopped);
-        }
+    let alone = logs.iter().filter(|logs| systems.iter().all(|system| system.label != logs.label));
+    let of_logs =
+        alone.enumerate().map(|(at, logs)| job.judge_logs(logs, at == 0 && systems.is_empty()));
+    let view = intake.platform().filter(|_| systems.is_empty() && logs.is_empty());
+    if of_logs.chain(view.map(|view| job.judge_platform(view))).try_for_each(each).is_break() {
+        return Err(EngineError::Stopped);
     }
     let of_inputs =
         intake.problems.iter().chain(of_zones).map(|problem| Problem::of_input(problem, None));
@@ -276,6 +279,9 @@ fn report_of(
     let mut checks = options.selected().to_vec();
     if systems.iter().any(|system| !system.logs.is_empty()) {
         checks.extend(options.selected_for_logs());
+    }
+    if systems.iter().any(|system| system.platform.is_some()) {
+        checks.extend(options.selected_for_platform());
     }
     Report {
         report: "nats-hindsight",

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::order::Order as _;
+use nats_hindsight_model::platform::Joined;
 
 use crate::check::Check;
 use crate::settings::Settings;
@@ -23,6 +24,7 @@ pub(super) enum Extent {
 }
 
 /// What is to be judged, and how.
+#[derive(Clone)]
 pub struct Options {
     /// The checks to run.
     pub checks: Vec<&'static Check>,
@@ -57,12 +59,24 @@ impl Default for Options {
 impl Options {
     /// The checks that judge epochs, in the order of their codes.
     pub(super) fn selected(&self) -> Checks {
-        self.enabled().into_iter().filter(|check| !check.reads_only_logs()).collect()
+        self.enabled().into_iter().filter(|check| check.reads_epochs()).collect()
     }
 
     /// The checks that judge server logs, in the same order.
     pub(super) fn selected_for_logs(&self) -> Vec<&'static Check> {
         self.enabled().into_iter().filter(|check| check.log_rule().is_some()).collect()
+    }
+
+    /// The checks that judge Kubernetes workloads, in the same order.
+    pub(super) fn selected_for_platform(&self) -> Vec<&'static Check> {
+        self.enabled().into_iter().filter(|check| check.platform_rule().is_some()).collect()
+    }
+
+    /// The same options for a system with these workloads.
+    pub(super) fn with_platform(&self, joined: Joined) -> Self {
+        let mut options = self.clone();
+        options.settings.inventory.platform = Some(Arc::new(joined));
+        options
     }
 
     fn enabled(&self) -> Vec<&'static Check> {

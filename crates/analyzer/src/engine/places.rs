@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_model::intake::{EpochIndex, UNKNOWN_TIME};
+use nats_hindsight_verdict::platform::KUBERNETES;
 use serde_json::Value;
 
 use super::logs::LOG;
@@ -26,7 +27,7 @@ pub(super) fn complete(report: &mut SystemReport, epochs: &[&EpochIndex]) {
         finding
             .evidence
             .iter_mut()
-            .filter(|fact| fact.endpoint != LOG)
+            .filter(|fact| ![LOG, KUBERNETES].contains(&fact.endpoint.as_str()))
             .for_each(|fact| by_epoch.entry(fact.epoch).or_default().push(fact));
     }
     for (epoch, facts) in by_epoch {

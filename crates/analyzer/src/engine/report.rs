@@ -14,6 +14,7 @@ use super::intervals::Intervals;
 use super::logs::Witness;
 use super::options::Extent;
 use super::overview::{self, Caveat, Passed, Unread};
+use super::platform;
 use super::range::Range;
 use super::unknowns::MAX_SUBJECTS;
 use crate::report::{
@@ -65,6 +66,7 @@ impl Fold<'_> {
             logs: Vec::new(),
             unknown_lines: Vec::new(),
             clock: None,
+            platform: None,
             overview: Overview::default(),
             topology: None,
             tables: None,
@@ -73,6 +75,8 @@ impl Fold<'_> {
         if let Some(witness) = witness {
             witness.add_to(&mut report, self.options, (&range, self.extent == Extent::Figures));
         }
+        let extent = (&range, self.extent == Extent::Figures);
+        platform::add_to(&mut report, self.options, &self.names, extent);
         // Freeing these takes a while.
         let rest = (self.numbers, self.intervals, self.unknowns, self.figures);
         pool.spawn(move || drop(rest));

@@ -22,7 +22,7 @@ pub use self::servers::{ClockSurvey, ServerSurvey};
 pub use self::streams::{ReplicaSurvey, SilentSurvey, StreamSurvey, StreamsSurvey};
 use crate::check::Check;
 use crate::engine::{EngineError, Options, Progress, analyze, pool};
-use crate::report::{BlindSpot, LogRow, Unknown, UnknownLine};
+use crate::report::{BlindSpot, LogRow, Platform, Unknown, UnknownLine};
 
 /// Everything `inspect` shows.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
@@ -41,6 +41,9 @@ pub struct Survey {
     /// The most frequent warnings and errors in these logs that are of no known kind.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unknown_lines: Vec<UnknownLine>,
+    /// What Kubernetes objects show of each system.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub platform: Vec<Platform>,
     /// Everything that was wrong with the input.
     pub problems: Vec<Problem>,
 }
@@ -85,6 +88,7 @@ pub fn survey(
         logs.append(&mut system.logs);
         unknown_lines.append(&mut system.unknown_lines);
     }
+    let platform = report.systems.iter_mut().filter_map(|system| system.platform.take()).collect();
     let unknown = report
         .systems
         .into_iter()
@@ -103,6 +107,7 @@ pub fn survey(
         unknown,
         logs,
         unknown_lines,
+        platform,
         problems,
     })
 }

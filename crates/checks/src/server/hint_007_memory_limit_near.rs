@@ -1,10 +1,11 @@
-//! `HINT_007`: a server's memory usage is near GOMEMLIMIT.
+//! `HINT_007`: a server's memory usage is near GOMEMLIMIT or the limit of its container.
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
+use crate::platform::memory_limit;
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -12,7 +13,7 @@ use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 pub(super) static CHECK: Check = Check {
     code: "HINT_007",
     slug: "memory-limit-near",
-    title: "a server's memory usage is near GOMEMLIMIT",
+    title: "a server's memory usage is near GOMEMLIMIT or the limit of its container",
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE],
@@ -22,7 +23,7 @@ pub(super) static CHECK: Check = Check {
 };
 
 static SHARE: Threshold =
-    Threshold::percent("share", 90, "share of GOMEMLIMIT at which it is reported");
+    Threshold::percent("share", 90, "share of the limit at which it is reported");
 
 struct MemoryLimitNear;
 
@@ -30,18 +31,31 @@ impl RowCheck for MemoryLimitNear {
     type Table = Server;
     type Past = Open;
     const COLUMNS: &'static [&'static Declared] =
-        &[server::MEMORY.declared(), server::MEMORY_LIMIT.declared()];
+        &[server::MEMORY.declared(), server::MEMORY_LIMIT.declared(), server::START.declared()];
     const OR_STATSZ: bool = true;
 
     fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
-        let limit = i64::try_from(server.get(server::MEMORY_LIMIT)?).unwrap_or_default();
+        let pods = at.settings.inventory().platform.as_deref();
+        let of_pod = pods
+            .and_then(|pods| memory_limit(pods, server.subject(), server.get(server::START).ok()?));
+        // An old server does not report GOMEMLIMIT, and its container has a limit all the same.
+        let own = server.get(server::MEMORY_LIMIT).or_else(|why| of_pod.map(|_| 0).ok_or(why))?;
+        let of_pod = of_pod.filter(|(limit, _)| own == 0 || *limit < own);
+        let limit = i64::try_from(of_pod.map_or(own, |(limit, _)| limit)).unwrap_or_default();
         let level = Level::of(server.get(server::MEMORY)?, limit);
-        let memory = (|used| Reading::bytes("memory", used), "GOMEMLIMIT");
+        let memory = (
+            |used| Reading::bytes("memory", used),
+            of_pod.map_or("GOMEMLIMIT", |_| "container limit"),
+        );
         level.measured(server.subject(), memory, at).judge(&SHARE, open, at, |level| {
             let step = Phrase::from("check what uses the memory of ")
                 .subject()
                 .text(": connections, subscriptions or memory streams");
-            let used = format!("{} % of GOMEMLIMIT ({})", level.percent(), level.of_limit("bytes"));
+            let name = of_pod.map_or_else(
+                || "GOMEMLIMIT".to_owned(),
+                |(_, limit)| format!("its container's limit of {limit}"),
+            );
+            let used = format!("{} % of {name} ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, "low on memory", step)
                 .run(Command::new("nats server info {server}"))
                 .then(
@@ -55,7 +69,8 @@ impl RowCheck for MemoryLimitNear {
                     )
                     .subject(),
                 );
-            Bad::new(Severity::Warning, claim, format!("the process uses {used}"))
+            let bad = Bad::new(Severity::Warning, claim, format!("the process uses {used}"));
+            if of_pod.is_some() { bad.detail("limit_of", "container") } else { bad }
         })
     }
 }

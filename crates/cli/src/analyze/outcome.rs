@@ -32,6 +32,11 @@ impl Outcome {
         if severity.is_some_and(|severity| has_findings(report, severity, open_only)) {
             return Self::Findings;
         }
+        if report.systems.iter().all(SystemReport::has_only_platform) {
+            return Self::NotJudged(
+                "found only Kubernetes objects; add a recording, an archive or server logs".into(),
+            );
+        }
         let missing = |named| {
             report
                 .systems
@@ -70,8 +75,9 @@ fn not_judged(report: &Report) -> Option<String> {
         .iter()
         .flat_map(|system| &system.checks)
         .any(|check| check.ok + check.finding + check.not_applicable > 0);
-    let shows_trouble =
-        report.systems.iter().any(|system| !system.unproven.is_empty() || !system.logs.is_empty());
+    let shows_trouble = report.systems.iter().any(|system| {
+        !system.unproven.is_empty() || system.has_only_logs() || !system.logs.is_empty()
+    });
     (!evaluated && !shows_trouble).then(|| {
         "no check had enough data; the report says what is missing and how to record it".into()
     })

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::Intake;
 use super::input::Input;
 use crate::logs::{LogFile, LogZone};
+use crate::platform::Platform;
 
 /// Evidence in one input that is no epoch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -12,6 +13,8 @@ pub(super) struct Attached {
     pub(super) log: Option<Arc<LogFile>>,
     /// The zones that the user gave. Each outermost input has all of them.
     zones: Arc<[LogZone]>,
+    /// The Kubernetes objects of all inputs.
+    pub(super) platform: Option<Arc<Platform>>,
 }
 
 impl Attached {
@@ -39,6 +42,14 @@ impl Intake {
     #[doc(hidden)]
     pub fn retain_logs(&mut self, is_kept: &dyn Fn(&str) -> bool) {
         retain_logs(&mut self.inputs, is_kept);
+    }
+
+    /// The Kubernetes objects of all inputs, if there are any.
+    #[doc(hidden)]
+    pub fn platform(&self) -> Option<&Platform> {
+        // The list of inputs waits for their digests, and judging need not.
+        let of_inputs = || self.inputs.first().map(|input| &input.attached.platform);
+        self.epochs.first().map(|epoch| &epoch.platform).or_else(of_inputs)?.as_deref()
     }
 
     /// Whether an input is a log of nats-server.

@@ -47,6 +47,7 @@ fn of_snapshot(assembled: snapshot::Assembled, limits: &Arc<Limits>) -> EpochInd
         problems: assembled.problems,
         origin: Origin::Snapshot(assembled.epoch),
         limits: Arc::clone(limits),
+        platform: None,
         bounds: None,
     }
 }
@@ -63,6 +64,7 @@ fn of_archive(assembled: archive::Assembled, limits: &Arc<Limits>) -> EpochIndex
         problems: assembled.problems,
         origin: Origin::Archive(Box::new(assembled.epoch)),
         limits: Arc::clone(limits),
+        platform: None,
         bounds: assembled.bounds.map(|both| Box::new(both.map(|one| of_archive(one, limits)))),
     }
 }

@@ -14,6 +14,7 @@ use super::origin::{EpochReader, Origin};
 use super::problem::Problem;
 use super::saved::{Locator, Saved};
 use super::snapshot::FrameRef;
+use crate::platform::Platform;
 
 /// One epoch that is not read yet.
 ///
@@ -42,6 +43,8 @@ pub struct EpochIndex {
     pub problems: Vec<Problem>,
     pub(super) origin: Origin,
     pub(super) limits: Arc<Limits>,
+    /// The Kubernetes objects beside it.
+    pub(super) platform: Option<Arc<Platform>>,
     pub(super) bounds: Option<Box<[Self; 2]>>,
 }
 

@@ -23,7 +23,7 @@ pub struct Input {
     /// `sha256:` and the digest of its bytes, or `unknown:` and the reason.
     pub digest: String,
     /// `snapshot`, `archive` (of `nats audit gather`), `bundle` (an archive of other inputs),
-    /// `replies` (saved by hand, or printed by the `nats` tool), `log`, `empty` or `foreign`.
+    /// `replies` (saved by hand, or printed by the `nats` tool), `log`, `kubernetes`, `empty` or `foreign`.
     pub kind: &'static str,
     /// How many bytes it has.
     pub bytes: u64,
@@ -95,6 +95,8 @@ pub(super) enum Content {
     Held(Arc<[u8]>),
     /// In the files of an unpacked archive of `nats audit gather`, each with its name in the archive.
     Unpacked(Arc<[(String, InputSource)]>),
+    /// In the files of a dump or a support bundle of Kubernetes.
+    Dump(Arc<[InputSource]>),
     /// Gone: it is a log that was folded while its archive was unpacked.
     Folded(Folded),
     /// Nowhere, because it is no file or cannot be opened.
@@ -127,6 +129,11 @@ impl InputSource {
         }
     }
 
+    /// A log that is already read.
+    pub(super) fn folded(name: String, log: Folded) -> Self {
+        Self { content: Content::Folded(log), ..Self::held(name, Arc::default(), false) }
+    }
+
     /// An input without bytes, and the kind of problem that this is, if it is one.
     pub(super) fn unavailable(name: String, why: Outcome, problem: Option<&'static str>) -> Self {
         let content = Content::Unavailable(Box::new(why), problem);
@@ -137,9 +144,10 @@ impl InputSource {
         Ok(match &self.content {
             Content::File(path) => Box::new(File::open(path)?),
             Content::Held(bytes) => Box::new(Arc::clone(bytes)),
-            Content::Unpacked(_) | Content::Folded(_) | Content::Unavailable(..) => {
-                Box::new(Arc::<[u8]>::default())
-            }
+            Content::Unpacked(_)
+            | Content::Dump(_)
+            | Content::Folded(_)
+            | Content::Unavailable(..) => Box::new(Arc::<[u8]>::default()),
         })
     }
 

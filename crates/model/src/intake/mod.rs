@@ -16,6 +16,7 @@ mod attached;
 mod budget;
 mod digest;
 mod discover;
+mod dumps;
 mod epochs;
 mod error;
 mod index;
@@ -35,10 +36,12 @@ mod tests;
 mod unpacked;
 
 use std::ops::ControlFlow;
+use std::sync::Arc;
 
 use nats_hindsight_snapshot::format::Limits;
 
 use crate::order::Order as _;
+use crate::platform::Platform;
 
 pub(crate) use archive::GATHERER;
 pub use digest::Inputs;
@@ -80,8 +83,15 @@ pub fn open(
 ) -> Result<Intake, IntakeError> {
     let discovered = discover::discover(sources, limits)?;
     let mut opened = open::open_inputs(discovered, limits, progress).ok_or(IntakeError::Stopped)?;
+    let platform = Platform::of(std::mem::take(&mut opened.objects)).map(Arc::new);
+    for input in &mut opened.inputs {
+        input.attached.platform.clone_from(&platform);
+    }
     let inputs = digest::inputs(std::mem::take(&mut opened.inputs));
-    let (epochs, mut problems) = epochs::assemble(opened, limits);
+    let (mut epochs, mut problems) = epochs::assemble(opened, limits);
+    for epoch in &mut epochs {
+        epoch.platform.clone_from(&platform);
+    }
     problems.order();
     Ok(Intake { inputs, epochs, problems })
 }

@@ -6,18 +6,19 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
+use nats_hindsight_bundle::platform::Objects;
 use nats_hindsight_snapshot::format::{Damage, FrameAt, Limits};
 
 use super::attached::Attached;
 use super::budget::OpenBudget;
 use super::digest::{InputDigest, ListedInput};
-use super::input::{FileState, InputSource};
+use super::input::{Content, FileState, InputSource};
 use super::kinds::{Candidate, Found, is_large_archive};
 use super::names::is_litter;
 use super::problem::Problem;
 use super::saved::{self, Piece};
 use super::snapshot::Scanned;
-use super::{Progress, archive, parallel, unpacked};
+use super::{Progress, archive, dumps, parallel, unpacked};
 
 /// Everything that was found in the inputs.
 #[derive(Debug, Default)]
@@ -30,6 +31,7 @@ pub(super) struct Opened {
     /// Damaged frames that name their epoch: the number of each, and the problem.
     pub(super) lost: Vec<(u64, Problem)>,
     pub(super) archives: Vec<archive::Assembled>,
+    pub(super) objects: Vec<Objects>,
     pub(super) problems: Vec<Problem>,
 }
 
@@ -70,7 +72,7 @@ pub(super) fn open_inputs(
         pieces: Vec::new(),
         digests: BTreeSet::new(),
     };
-    let mut nested = opening.open(waiting(inputs, None), 0, &advance);
+    let mut nested = opening.open(waiting(inputs, None, false), 0, &advance);
     for depth in 1.. {
         if nested.is_empty() {
             break;
@@ -84,8 +86,10 @@ pub(super) fn open_inputs(
     (!stopped.load(Ordering::Relaxed)).then_some(found)
 }
 
-fn waiting(inputs: Vec<InputSource>, within: Option<usize>) -> Vec<Waiting> {
-    unpacked::regroup(inputs).into_iter().map(|input| (Arc::new(input), within)).collect()
+fn waiting(inputs: Vec<InputSource>, within: Option<usize>, is_of_dump: bool) -> Vec<Waiting> {
+    let inputs = unpacked::regroup(inputs);
+    let inputs = if is_of_dump { inputs } else { dumps::regroup(inputs) };
+    inputs.into_iter().map(|input| (Arc::new(input), within)).collect()
 }
 
 /// Prepares one of several inputs. Digests tell these apart, and all wait in memory until they are read.
@@ -126,7 +130,8 @@ impl Opening<'_> {
     }
 
     fn add(&mut self, input: &InputSource, within: Option<usize>, found: Found) -> Vec<Waiting> {
-        let Found { kind, outcome, digest, frames, epochs, pieces, log, nested, problems } = found;
+        let Found { kind, outcome, digest, frames, epochs, pieces, log, objects, nested, problems } =
+            found;
         if outcome.state == FileState::Ignored && !input.explicit && is_litter(&input.name) {
             return Vec::new();
         }
@@ -152,10 +157,15 @@ impl Opening<'_> {
         if let Some((scanned, source)) = frames {
             self.add_snapshot(scanned, source);
         }
+        self.found.objects.extend(objects);
         self.found.archives.extend(epochs);
         self.pieces.extend(pieces);
         self.found.problems.extend(problems);
-        waiting(nested, Some(self.found.inputs.len() - 1))
+        waiting(
+            nested,
+            Some(self.found.inputs.len() - 1),
+            matches!(input.content, Content::Dump(_)),
+        )
     }
 
     fn add_snapshot(&mut self, scanned: Scanned, input: Arc<InputSource>) {

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::dumps::slashed;
 use super::input::{Content, InputSource};
 use super::names::is_litter;
 
@@ -16,13 +17,13 @@ const MARKS: [&str; 3] =
 /// Replaces the files of each unpacked archive by one input.
 pub(super) fn regroup(inputs: Vec<InputSource>) -> Vec<InputSource> {
     let roots: BTreeSet<String> =
-        inputs.iter().filter_map(|it| root_of_mark(&slashed(it))).collect();
+        inputs.iter().filter_map(|it| root_of_mark(&slashed(&it.name))).collect();
     if roots.is_empty() {
         return inputs;
     }
     let (mut others, mut runs) = (Vec::new(), BTreeMap::<&str, Vec<_>>::new());
     for input in inputs {
-        let path = slashed(&input);
+        let path = slashed(&input.name);
         let mut starts = FOLDERS.iter().flat_map(|folder| path.match_indices(folder));
         let root = starts.find_map(|(at, _)| roots.get(&path[..at]));
         let has_bytes = matches!(input.content, Content::File(_) | Content::Held(_));
@@ -46,10 +47,6 @@ pub(super) fn regroup(inputs: Vec<InputSource>) -> Vec<InputSource> {
     });
     others.extend(runs);
     others
-}
-
-fn slashed(input: &InputSource) -> String {
-    input.name.replace('\\', "/")
 }
 
 /// What stands before the folders of a run, if this is one of its own files.

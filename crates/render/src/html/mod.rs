@@ -193,6 +193,7 @@ fn section(page: &Page<'_>, changes: &[Changed]) -> Markup {
             footer {
                 (changes::list(page, &changes))
                 (logs::section(page.system))
+                (notes::platform(page.system))
                 (notes::checks(page))
             }
         }

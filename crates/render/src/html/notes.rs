@@ -57,7 +57,9 @@ pub(super) fn checks(page: &Page<'_>) -> Markup {
         (Outcome::LackedData, "lacked some data"),
         (
             Outcome::DidNotApply,
-            if system.has_only_logs() {
+            if system.has_only_platform() {
+                "need a recording"
+            } else if system.has_only_logs() {
                 "cannot be decided from these logs"
             } else {
                 "did not apply"
@@ -200,6 +202,16 @@ pub(super) fn unproven(system: &SystemReport) -> Markup {
                 }
             }
             (omitted(system.unproven.len(), LISTED))
+        }
+    }
+}
+
+pub(super) fn platform(system: &SystemReport) -> Markup {
+    html! {
+        @if let Some(platform) = &system.platform {
+            @let facts = crate::platform::facts(platform);
+            @let body = html! { dl { @for (label, text) in &facts { dt { (capital(label)) } dd { (name(text)) } } } };
+            (folded("Kubernetes", &html! { (count(platform.pods.len(), "pod", "pods")) " of this system." }, &body))
         }
     }
 }

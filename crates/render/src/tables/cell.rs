@@ -1,7 +1,10 @@
 //! The content of a cell, and how values are written in it.
 
-use nats_hindsight_analyzer::report::{Amount, Flag, Replica, Series, TableRow, Unit, Usage};
+use nats_hindsight_analyzer::report::{
+    Amount, Flag, Placed, Replica, Series, TableRow, Unit, Usage,
+};
 use nats_hindsight_analyzer::words;
+use nats_hindsight_analyzer::words::first_of;
 
 /// Stands for a value that the input does not show.
 const UNKNOWN: &str = "?";
@@ -149,4 +152,13 @@ pub(super) fn span(nanoseconds: u64) -> String {
 
 pub(super) fn rtt(nanoseconds: u64) -> String {
     Unit::Nanoseconds.words(Amount(nanoseconds as f64))
+}
+
+/// The pods, nodes, images and restarts of a row. They are blank without Kubernetes objects, which drops their columns.
+pub(super) fn placed(placed: Option<&Placed>) -> [Cell<'_>; 4] {
+    let Some(Placed { pods, nodes, images, restarts, .. }) = placed else {
+        return Default::default();
+    };
+    let [pods, nodes, images] = [pods, nodes, images].map(|all| Cell::of(first_of(all, 2)));
+    [pods, nodes, images, Cell::count(Some(*restarts))]
 }

@@ -3,7 +3,7 @@
 use nats_hindsight_analyzer::report::{ConnectionValues, ServiceValues, Table, TableRow};
 use nats_hindsight_analyzer::words::{first_of, second_beside};
 
-use super::cell::{rtt, size};
+use super::cell::{placed, rtt, size};
 use super::grid::{Heading, grid, left, line, owner, right};
 use super::{Cell, Grid, Kind, Medium};
 
@@ -19,7 +19,7 @@ const CONNECTIONS: [Heading; 9] = [
     left("State", "State"),
 ];
 
-const SERVICES: [Heading; 7] = [
+const SERVICES: [Heading; 11] = [
     left("Service", "Service"),
     left("Account", "Account"),
     right("Instances", "Instances"),
@@ -27,6 +27,10 @@ const SERVICES: [Heading; 7] = [
     right("Requests", "Requests"),
     right("Errors", "Errors"),
     left("Servers", "Connected to"),
+    left("Pods", "Pods"),
+    right("Restarts", "Restarts"),
+    left("Nodes", "Nodes"),
+    left("Images", "Images"),
 ];
 
 /// Servers of a service before the rest is only counted.
@@ -70,8 +74,9 @@ pub(super) fn services(table: &Table<ServiceValues>, medium: Medium) -> Grid<'_>
     grid((Kind::Services, medium), table, &SERVICES, lines.collect())
 }
 
-fn service(row: &TableRow<ServiceValues>) -> [Cell<'_>; 7] {
+fn service(row: &TableRow<ServiceValues>) -> [Cell<'_>; 11] {
     let it = &row.values;
+    let [pods, nodes, images, restarts] = placed(it.platform.as_ref());
     let versions = Some(it.versions.join(", ")).filter(|all| !all.is_empty());
     [
         Cell::of(row.subject.short_name()),
@@ -81,5 +86,9 @@ fn service(row: &TableRow<ServiceValues>) -> [Cell<'_>; 7] {
         Cell::count(it.requests).field(row, "requests"),
         Cell::count(it.errors).field(row, "errors"),
         Cell::of(first_of(&it.servers, SERVERS)),
+        pods,
+        restarts,
+        nodes,
+        images,
     ]
 }

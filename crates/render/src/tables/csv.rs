@@ -41,6 +41,10 @@ const fn fields(kind: Kind) -> [&'static str; 2] {
 /// One line for each row of these systems, after a line with the names of the columns. An unknown value is empty.
 pub fn csv(systems: &[&SystemReport], kind: Kind) -> String {
     let [of_subject, of_values] = fields(kind).map(|all| all.split(' '));
+    let has_pods = matches!(kind, Kind::Servers | Kind::Services)
+        && systems.iter().any(|it| it.platform.is_some());
+    let placed = ["platform.pods", "platform.nodes", "platform.images", "platform.restarts"];
+    let of_values = of_values.chain(placed.into_iter().filter(|_| has_pods));
     let names = ["system", "time", "severity", "finding", "open", "offline"].into_iter();
     let names = names.chain(of_subject.clone()).chain(of_values.clone());
     let mut lines = vec![names.map(|name| quoted(&name.replace('.', "_"))).collect::<Vec<_>>()];

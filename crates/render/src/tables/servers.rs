@@ -2,15 +2,19 @@
 
 use nats_hindsight_analyzer::report::{Amount, ServerValues, Table, TableRow};
 
-use super::cell::{size, span};
+use super::cell::{placed, size, span};
 use super::grid::{Heading, grid, left, line, owner, owners_differ, right};
 use super::{Cell, Grid, Kind, Medium};
 
-const HEADINGS: [Heading; 12] = [
+const HEADINGS: [Heading; 16] = [
     left("Name", "Server"),
     left("Cluster", "Cluster"),
     left("Version", "Version"),
     right("Uptime", "Uptime"),
+    left("Pod", "Pod"),
+    right("Restarts", "Restarts"),
+    left("Node", "Node"),
+    left("Image", "Image"),
     right("Conns", "Connections"),
     right("Subs", "Subscriptions"),
     right("Mem", "Memory"),
@@ -28,16 +32,21 @@ pub(super) fn servers(table: &Table<ServerValues>, medium: Medium) -> Grid<'_> {
     grid((Kind::Servers, medium), table, &HEADINGS, lines.collect())
 }
 
-fn cells(row: &TableRow<ServerValues>, with_cluster: bool, with_memory: bool) -> [Cell<'_>; 12] {
+fn cells(row: &TableRow<ServerValues>, with_cluster: bool, with_memory: bool) -> [Cell<'_>; 16] {
     let it = &row.values;
     let name = Cell::of(row.subject.short_name()).note(if row.offline { "no reply" } else { "" });
     let if_jetstream = |cell| if it.jetstream == Some(false) { Cell::default() } else { cell };
+    let [pod, node, image, restarts] = placed(it.platform.as_ref());
     let memory = Cell::against(it.memory_storage, it.max_memory_store, size);
     [
         Cell { star: it.meta_leader, ..name },
         Cell::of(if with_cluster { owner(&row.subject) } else { "" }),
         Cell::known(it.version.as_ref()).field(row, "version"),
         Cell::known(it.uptime_ns.map(span)).field(row, "uptime_ns"),
+        pod,
+        restarts,
+        node,
+        image,
         Cell::count(it.connections).field(row, "connections"),
         Cell::count(it.subscriptions).field(row, "subscriptions"),
         Cell::size(it.memory).field(row, "memory"),

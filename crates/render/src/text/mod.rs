@@ -13,6 +13,7 @@ mod logs;
 mod matrix;
 mod not_known;
 mod overview;
+mod platform;
 mod problems;
 mod rows;
 mod story;
@@ -79,6 +80,7 @@ fn draw_system(canvas: &mut Canvas, system: &SystemReport, report: &Report) {
     not_known::unseen(canvas, &system.unseen);
     checked::exceptions(canvas, &system.exceptions);
     logs::draw(canvas, &system.logs, &system.unknown_lines);
+    platform::draw(canvas, &system.platform);
     let mut checks = system.checks.clone();
     checks.retain(|check| check.subjects > 0 || !system.has_only_logs());
     checked::totals(canvas, &checks);

@@ -18,6 +18,7 @@ pub fn survey(survey: &Survey, style: bool) -> String {
     let mut canvas = Canvas::new(style);
     inputs(&mut canvas, survey);
     super::logs::draw(&mut canvas, &survey.logs, &survey.unknown_lines);
+    super::platform::draw(&mut canvas, &survey.platform);
     epochs(&mut canvas, &survey.epochs);
     servers(&mut canvas, &survey.epochs);
     clocks(&mut canvas, &survey.epochs);

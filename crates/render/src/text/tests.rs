@@ -118,6 +118,7 @@ fn system(epochs: usize) -> SystemReport {
         digest: "sha256:00".into(),
     };
     SystemReport {
+        platform: None,
         clock: None,
         logs: Vec::new(),
         unknown_lines: Vec::new(),

@@ -47,6 +47,8 @@ pub struct Claim {
     sure: Certainty,
     steps: Vec<Advice>,
     afterwards: Option<Phrase>,
+    /// Whether its steps are about a known cause, and so still apply once it is over.
+    has_cause: bool,
     causes: Vec<(&'static str, Subject)>,
     same_as: Vec<&'static str>,
     contributors: Option<(&'static str, Vec<(Sentence, u64)>)>,
@@ -84,6 +86,7 @@ impl Claim {
             sure: Certainty { level: "proven", because: String::new() },
             steps: vec![Advice::new(first_step)],
             afterwards: None,
+            has_cause: false,
             causes: Vec::new(),
             same_as: Vec::new(),
             contributors: None,
@@ -99,6 +102,37 @@ impl Claim {
     #[must_use]
     pub fn detail(self, detail: impl Into<Phrase>) -> Self {
         Self { detail: detail.into(), ..self }
+    }
+
+    /// The same with its cause in place of the detail, and with the steps of `remedy` in place of its own.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn because(self, cause: Phrase, remedy: Self) -> Self {
+        let is_renamed = remedy.what != Phrase::default();
+        let (what, together) =
+            if is_renamed { (remedy.what, None) } else { (self.what, self.together) };
+        Self {
+            what,
+            together,
+            detail: cause,
+            steps: remedy.steps,
+            sure: remedy.sure,
+            has_cause: true,
+            ..self
+        }
+    }
+
+    /// The same with other words.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn saying(self, what: impl Into<Phrase>) -> Self {
+        Self { what: what.into(), ..self }
+    }
+
+    /// Whether its steps still apply once it is over.
+    #[doc(hidden)]
+    pub const fn has_cause(&self) -> bool {
+        self.has_cause
     }
 
     /// Adds a further step.

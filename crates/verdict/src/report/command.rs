@@ -201,7 +201,7 @@ fn name<'a>(subject: &'a Subject, key: &str) -> Option<&'a str> {
             ("stream", stream),
             ("consumer", consumer),
         ],
-        Subject::Other => &[],
+        Subject::Workload { .. } | Subject::Other => &[],
     };
     let found = names.iter().find(|(known, name)| *known == key && !name.is_empty());
     found.map(|(_, name)| name.as_str())

@@ -18,6 +18,7 @@ mod logs;
 mod measure;
 mod overview;
 mod phrase;
+mod platform;
 mod saved;
 mod sentence;
 mod severity;
@@ -54,6 +55,7 @@ pub use overview::{
     Event, Headline, Line, Mark, Pause, ServerHistory, ServerRun, ServiceHistory, ServiceRun,
 };
 pub use phrase::{Phrase, Verb};
+pub use platform::{Join, Placed, Platform, PodRow, PodRun};
 pub use saved::Saved;
 use saved::word::{self, Word};
 pub use sentence::{Piece, Sentence};
@@ -279,6 +281,9 @@ pub struct SystemReport {
     /// The most frequent warnings and errors in these logs that are of no known kind.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unknown_lines: Vec<UnknownLine>,
+    /// What Kubernetes objects show of it; absent if the input has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub platform: Option<Platform>,
     /// The server by whose clock all times are, if only logs were read and their zone is not known. Such times are
     /// written as if that clock showed UTC.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -303,6 +308,11 @@ impl SystemReport {
     /// Whether there is no recording, and slices of the logs stand for epochs.
     pub fn has_only_logs(&self) -> bool {
         self.epochs.first().is_some_and(|epoch| epoch.from.is_some())
+    }
+
+    /// Whether the input has nothing but Kubernetes objects. [`Self::has_only_logs`] is true then, too.
+    pub fn has_only_platform(&self) -> bool {
+        self.epochs.first().is_some_and(|epoch| epoch.from.as_deref() == Some("kubernetes"))
     }
 
     /// What follows a time to say on which clock it is.

@@ -89,6 +89,13 @@ impl Phrase {
         self.extend(|sentence| sentence.then(other))
     }
 
+    /// Adds another phrase that does not name the subject.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn then(self, other: &Self) -> Self {
+        self.sentence(&other.before)
+    }
+
     /// Adds the name of the subject. A phrase names it once.
     #[must_use]
     pub fn subject(self) -> Self {

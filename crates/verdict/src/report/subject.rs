@@ -97,6 +97,11 @@ pub enum Subject {
         /// JetStream domain; empty if there is none.
         domain: SmolStr,
     },
+    /// A `StatefulSet`, a Deployment or another owner of pods in Kubernetes.
+    Workload {
+        /// `namespace/name`.
+        workload: SmolStr,
+    },
     /// In a saved report, a kind that a later version added. The sentences of its findings still name it.
     #[serde(other)]
     #[schemars(skip)]
@@ -117,6 +122,7 @@ impl Subject {
             Self::Consumer { .. } => "consumer",
             Self::Account { .. } => "account",
             Self::MetaGroup { .. } => "meta group",
+            Self::Workload { .. } => "workload",
             Self::Other => "other",
         }
     }
@@ -153,6 +159,7 @@ impl Subject {
             Self::Consumer { consumer, .. } => consumer,
             Self::Account { account, .. } => account,
             Self::MetaGroup { domain } => domain,
+            Self::Workload { workload } => workload,
             Self::Other => "",
         }
     }

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::measure::Amount;
 use super::table::TableRow;
+use crate::report::Placed;
 
 /// A server.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -37,6 +38,9 @@ pub struct ServerValues {
     pub memory_storage: Option<u64>,
     /// The limit of `memory_storage`.
     pub max_memory_store: Option<i64>,
+    /// Where it runs in Kubernetes; absent unless it is joined to a pod.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub platform: Option<Placed>,
 }
 
 /// A stream.
@@ -153,6 +157,9 @@ pub struct ServiceValues {
     pub errors: Option<u64>,
     /// The servers that they are connected to, as far as known.
     pub servers: Vec<String>,
+    /// Where it runs in Kubernetes; absent unless it is joined to a pod.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub platform: Option<Placed>,
 }
 
 /// How much of a limit is used.

@@ -11,6 +11,7 @@ mod day;
 mod floor;
 mod input;
 mod log;
+mod pods;
 mod sql;
 mod table;
 
@@ -20,13 +21,16 @@ use std::process::Command;
 use std::{env, fs};
 
 use clap::{Args, ValueEnum};
-use nats_hindsight_testkit::{cargo, nats_binary};
+use nats_hindsight_testkit::{cargo, nats_binary, workspace_root};
 
 use crate::Outcome;
 use contest::{Contender, Taken};
 use floor::Floor;
 
 type Any<T> = Result<T, Box<dyn std::error::Error>>;
+
+/// Pods of the large list.
+const PODS: usize = 20_000;
 
 /// Measure how long users wait, as ratios against baselines in the same run
 #[derive(Args)]
@@ -37,7 +41,7 @@ type Any<T> = Result<T, Box<dyn std::error::Error>>;
   cargo xtask bench --archives --beside target/dist/hindsight")]
 pub(crate) struct Bench {
     /// What to measure
-    #[arg(long, value_enum, value_delimiter = ',', default_value = "archive,day,log")]
+    #[arg(long, value_enum, value_delimiter = ',', default_value = "archive,day,log,pods")]
     parts: Vec<Part>,
     /// The same as `--parts archive`
     #[arg(long, conflicts_with_all = ["parts", "epochs"])]
@@ -83,6 +87,8 @@ enum Part {
     Day,
     /// A large server log on one thread, against `grep -c`
     Log,
+    /// A list of 20,000 Kubernetes pods, against a tenth of it
+    Pods,
     /// One run over ten times as many epochs, against the day
     Tenfold,
     /// Questions about the day in SQL, against DuckDB
@@ -145,6 +151,7 @@ impl Stage<'_> {
             Part::Archive => archives::large(self.inputs)?,
             Part::Day | Part::Sql => day::recording(self.inputs, epochs.into())?,
             Part::Log => log::large(self.inputs, self.bench.log_size)?,
+            Part::Pods => pods::list(self.inputs, PODS)?,
             Part::Tenfold => day::recording(self.inputs, usize::from(epochs) * 10)?,
         };
         if runs == 0 {
@@ -154,6 +161,7 @@ impl Stage<'_> {
             Part::Archive => vec![self.archive(&input.path)?],
             Part::Day => vec![self.day(&input.path)?, self.formats(&input.path)?],
             Part::Log => vec![self.log(&input.path)?],
+            Part::Pods => vec![self.pods()?],
             Part::Tenfold => vec![self.tenfold(&input.path)?],
             Part::Sql => {
                 let query = query.clone().map_or_else(sql::build_query, Ok)?;
@@ -187,6 +195,16 @@ impl Stage<'_> {
             analyze("`hindsight analyze --threads 1`", &self.hindsight, log).arg("--threads=1");
         let grep = Contender::new("`grep -c WRN`", "grep", &["-c", "WRN"]).arg(log);
         contest::run(&[own, grep], self.bench.runs, self.outputs)
+    }
+
+    fn pods(&self) -> Any<Vec<Taken>> {
+        let recording = workspace_root().join("fixtures/platform/healthy/recordings");
+        let of = |count: usize| -> Any<Contender> {
+            let name = format!("`hindsight analyze`, {count} pods");
+            Ok(analyze(&name, &self.hindsight, &recording)
+                .arg(pods::list(self.inputs, count)?.path))
+        };
+        contest::run(&[of(PODS / 10)?, of(PODS)?], self.bench.runs, self.outputs)
     }
 
     /// What the page costs beyond the text report, which collects no figures.

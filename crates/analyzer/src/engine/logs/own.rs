@@ -9,13 +9,11 @@ use super::axis::{Axis, timestamp};
 use super::hear::{Heard, Timed};
 use super::join::evidence;
 use super::rows::Told;
-use crate::aliases;
 use crate::check::Check;
-use crate::engine::findings::{around, why_it_matters};
+use crate::engine::findings::{Outside, around, of_outside};
 use crate::engine::options::Options;
 use crate::report::{
-    Change, CheckTotals, Closed, Exception, Finding, Moment, Opened, Sentence, Subject,
-    SystemReport, VerdictRun, digest, fingerprint,
+    CheckTotals, Closed, Exception, Finding, Moment, Subject, SystemReport, VerdictRun, digest,
 };
 use crate::verdict::{Closing, Episode, UNKNOWN};
 
@@ -220,52 +218,30 @@ impl Maker<'_> {
             |time| if timed == Timed::Aligned { self.axis.epoch(time) } else { self.axis.last() };
         let Episode { subject, kind, severity, claim, mut details, quotes, from, .. } = episode;
         details.insert("kind".to_owned(), kind.into());
-        let (fingerprint, Closing { how, because }) =
-            (fingerprint(check.code, &subject), Closing::cured());
-        Finding {
-            code: check.code,
-            slug: check.slug,
-            aliases: aliases::of(check.code),
-            severity,
-            category: check.category,
+        let outside = Outside {
             subject,
-            title: check.title,
-            says: Sentence::default(),
-            first_said: None,
-            first_claim: Some(Box::new(claim.clone())),
-            summary: String::new(),
-            sure: claim.certainty(0),
-            steps: Vec::new(),
-            commands: Vec::new(),
-            why: why_it_matters(check.page).filter(|_| self.with_figures),
-            measure: None,
-            momentary: claim.is_event(),
-            explained_by: None,
-            also_explained_by: Vec::new(),
-            told_by: None,
+            kind,
+            severity,
             claim,
-            clock,
+            details: Value::Object(details),
+            evidence: quotes.iter().map(|quote| evidence(quote, epoch_of(quote.time))).collect(),
             verdicts: vec![VerdictRun(
                 last_seen.epoch,
                 last_seen.epoch,
                 if lasts { FINDING } else { UNKNOWN },
             )],
-            gaps: Vec::new(),
-            flaps,
-            changes: vec![Change {
-                moment: opened.clone(),
-                severity,
-                face: BTreeMap::from([("kind", kind.into())]),
-            }],
-            opened: Opened { moment: opened, last_ok: None, last_good: None, at_or_before: false },
+            opened,
             last_seen,
-            closed: closed.map(|moment| Closed { moment, how, last_bad: None, because }),
-            details: Value::Object(details),
-            evidence: quotes.iter().map(|quote| evidence(quote, epoch_of(quote.time))).collect(),
-            omitted: 0,
-            worst_severity: severity,
-            id: digest(&[&fingerprint, kind, &from.to_string()]),
-            fingerprint,
+        };
+        let (open, Closing { how, because }) =
+            (of_outside(check, outside, self.with_figures), Closing::cured());
+        let closed = closed.map(|moment| Closed { moment, how, last_bad: None, because });
+        Finding {
+            clock,
+            flaps,
+            closed,
+            id: digest(&[&open.fingerprint, kind, &from.to_string()]),
+            ..open
         }
     }
 }

@@ -26,7 +26,8 @@ pub(crate) struct Caveat {
     /// The last epoch that the report covers.
     last: usize,
     unread: Unread,
-    has_only_logs: bool,
+    /// What the input has, if it has no epoch.
+    only: Option<&'static str>,
     /// The streams and consumers that were judged, if no server was.
     pub(super) judged: Vec<Subject>,
 }
@@ -38,7 +39,14 @@ impl Caveat {
             report.epochs.iter().zip(presences.iter().map(Arc::as_ref)).take(last + 1).collect();
         let mut presence = at_end(&epochs).cloned().unwrap_or_default();
         presence.absent.retain(|server| !is_explained(server, report));
-        Self { presence, last, has_only_logs: report.has_only_logs(), ..Self::default() }
+        let only = report.has_only_logs().then(|| match &report.platform {
+            _ if report.has_only_platform() => {
+                "Only Kubernetes objects: nothing here shows NATS itself"
+            }
+            Some(_) => "Only logs and Kubernetes objects were checked",
+            None => "Only logs were checked",
+        });
+        Self { presence, last, only, ..Self::default() }
     }
 
     /// The same, with what the files hold besides the epochs, and the subjects that stand in for servers.
@@ -94,7 +102,7 @@ impl Caveat {
         }
         all.extend(self.checked());
         all.extend(lacks.iter().filter_map(|lack| self.lacking(lack)));
-        all.extend(self.has_only_logs.then(|| "Only logs were checked".into()));
+        all.extend(self.only.map(Sentence::from));
         all.splice(0..0, self.unread.troubles());
         all.extend(self.unread.files());
         all.iter().fold(Sentence::default(), |text, next| joined(text, &next.clone().text(".")))
@@ -120,7 +128,7 @@ impl Caveat {
             let says =
                 "send the files that could not be read again; `hindsight inspect` lists them";
             (says.into(), Invocation::default())
-        } else if self.presence.is_full() && !self.has_only_logs {
+        } else if self.presence.is_full() && self.only.is_none() {
             return None;
         } else {
             (

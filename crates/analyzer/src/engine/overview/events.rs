@@ -49,7 +49,7 @@ pub(super) fn events(findings: &[Finding], names: &Names, passed: &Passed) -> Ve
 }
 
 /// The series of each event. Causes share an event if they read alike, if they share the blame for an effect, or
-/// if they miss the same server. Advice that is no part of anything worse is returned apart.
+/// if they miss the same server or node. Advice that is no part of anything worse is returned apart.
 fn by_cause<'a>(series: &'a [Series<'a>]) -> (Vec<Rows<'a>>, Vec<Asset<'a>>) {
     let by_id: BTreeMap<&str, usize> = series
         .iter()
@@ -63,7 +63,12 @@ fn by_cause<'a>(series: &'a [Series<'a>]) -> (Vec<Rows<'a>>, Vec<Asset<'a>>) {
     let advised = advised(series, &causes, &is_cause);
     let is_advised: BTreeSet<usize> = advised.values().flatten().copied().collect();
     let others = || series.iter().enumerate().filter(|(at, _)| !is_advised.contains(at));
+    let mut nodes = BTreeMap::new();
     for (at, one) in others() {
+        let platform = &one.last().details["platform"];
+        if let Some(node) = platform["node"].as_str().filter(|_| platform["node_lost"] == true) {
+            groups.join(at, *nodes.entry(node).or_insert(at));
+        }
         if !is_cause[at] {
             causes[at].iter().for_each(|cause| groups.join(at, *cause));
             continue;

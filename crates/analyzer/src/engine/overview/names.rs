@@ -177,6 +177,7 @@ pub(super) const fn rank(subject: &Subject) -> u8 {
         Subject::Consumer { .. }
         | Subject::Account { .. }
         | Subject::User { .. }
+        | Subject::Workload { .. }
         | Subject::Other => 3,
     }
 }

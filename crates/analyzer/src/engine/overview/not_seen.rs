@@ -19,6 +19,7 @@ pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence>
     let mut all = Vec::new();
     all.extend(totals::selection(report).map(|checks| format!("only {checks} ran").into()));
     all.extend(logs::not_seen(report));
+    all.extend(platform(report));
     if report.has_only_logs() {
         return all;
     }
@@ -49,6 +50,20 @@ pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence>
         }
     }
     all
+}
+
+/// Why Kubernetes objects explain nothing, or not the end of the recording.
+fn platform(report: &SystemReport) -> Option<Sentence> {
+    let platform = report.platform.as_ref()?;
+    let last =
+        report.epochs.get(platform.epoch).filter(|_| platform.epoch + 1 < report.epochs.len());
+    Some(match last {
+        _ if !platform.kinds.iter().any(|kind| kind == "Pod") => "the Kubernetes objects include no pods".into(),
+        _ if platform.foreign => "the Kubernetes objects are of another system or time, because no server matches its pod".into(),
+        _ if platform.pods.is_empty() && platform.joins.is_empty() => "none of the Kubernetes objects could be joined to a server or a service".into(),
+        Some(last) => format!("the Kubernetes objects show nothing after {}", second_beside(&last.time, report.end())).into(),
+        None => return None,
+    })
 }
 
 /// Whether the time range of a report has an epoch.

@@ -14,7 +14,8 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
     let end = report.end();
     let serious = events.iter().take_while(|event| event.severity > Severity::Info).count();
     let (serious, mild) = events.split_at(serious);
-    let mut all: Vec<Step> = Vec::new();
+    let mut all: Vec<Step> =
+        caveat.first_step().filter(|_| report.has_only_platform()).into_iter().collect();
     if let Some((lead, rest)) = serious.split_first() {
         let (mut urgent, over): (Vec<_>, Vec<_>) = rest.iter().partition(|event| event.is_urgent());
         // A lost server often is the cause of what no link ties to it.
@@ -70,6 +71,16 @@ fn first_steps(event: &Told<'_>, report: &SystemReport) -> Vec<Step> {
         let steps = clauses.iter().filter_map(|clause| step(event, &those(clause, lasts), 0, end));
         steps.collect()
     };
+    // A known cause is worth more than any search for one.
+    let known = event.findings().find(|finding| finding.claim.has_cause()).filter(|it| {
+        !event
+            .origin()
+            .iter()
+            .any(|cause| cause.claim.has_cause() || (lasts(cause) && cause.subject != it.subject))
+    });
+    if let Some(step) = known.and_then(|finding| step(event, &[finding], 0, end)) {
+        return vec![step];
+    }
     let causes = lasting(&event.causes);
     if !causes.is_empty() {
         return causes;

@@ -8,7 +8,7 @@ use nats_hindsight_model::order::Order as _;
 use super::advice;
 use super::names::{Names, rank};
 use super::says::{sentence, together};
-use crate::report::{Finding, Line, Mark, Sentence, Severity, VerdictRun};
+use crate::report::{Finding, Line, Mark, Sentence, Severity, Subject, VerdictRun};
 
 /// The findings of one check about one subject, in the order in which they began.
 pub(super) struct Series<'a>(pub(super) Vec<&'a Finding>);
@@ -21,11 +21,9 @@ pub(super) fn series(findings: &[Finding]) -> Vec<Series<'_>> {
     let mut all: BTreeMap<_, Vec<&Finding>> = BTreeMap::new();
     for finding in findings.iter().filter(|finding| finding.told_by.is_none()) {
         // A log may show a crash and later a clean restart of one server, and the last must not stand for both.
-        let kind = finding
-            .last_seen
-            .at
-            .as_ref()
-            .map(|_| (finding.details["kind"].as_str(), finding.worst_severity));
+        let has_kinds =
+            finding.last_seen.at.is_some() || matches!(finding.subject, Subject::Workload { .. });
+        let kind = has_kinds.then(|| (finding.details["kind"].as_str(), finding.worst_severity));
         all.entry((finding.code, &finding.subject, kind)).or_default().push(finding);
     }
     let in_order = |mut findings: Vec<_>| {

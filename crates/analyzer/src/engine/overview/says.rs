@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use nats_hindsight_verdict::platform::KUBERNETES;
+
 use super::names::Names;
 use super::steps;
 use crate::engine::logs::LOG;
@@ -31,8 +33,10 @@ pub(super) fn complete(finding: &mut Finding, names: &Names, end: &str) {
 
 /// The replies that facts are from: `varz and jsz of a1 and a3`.
 pub(super) fn sources<'a>(facts: impl Iterator<Item = &'a Evidence>) -> Sentence {
-    let named = |endpoint: &str| {
-        if endpoint == LOG { "the log".to_owned() } else { endpoint.to_lowercase() }
+    let named = |endpoint: &str| match endpoint {
+        LOG => "the log".to_owned(),
+        KUBERNETES => "the Kubernetes objects".to_owned(),
+        _ => endpoint.to_lowercase(),
     };
     let (endpoints, sources): (BTreeSet<String>, BTreeSet<&str>) =
         facts.map(|fact| (named(&fact.endpoint), fact.source.as_str())).unzip();

@@ -19,7 +19,7 @@ pub(super) fn complete(finding: &mut Finding, named: &Sentence, end: &str) {
 /// The steps of a finding, said of its own subject or of several with the same claim. `when` ends those that need a
 /// time.
 pub(super) fn of(finding: &Finding, named: &Sentence, when: &str) -> Vec<Sentence> {
-    if finding.closed.is_some() && !finding.momentary {
+    if finding.closed.is_some() && !finding.momentary && !finding.claim.has_cause() {
         let find = finding.claim.afterwards_about(named);
         if find.is_none() && finding.worst_severity == Severity::Info {
             return vec!["nothing: it is over".into()];
@@ -76,7 +76,7 @@ pub(super) fn look_at(subject: &Subject) -> Option<Invocation> {
         Subject::Stream { .. } => "nats stream info {stream}",
         Subject::Consumer { .. } => "nats consumer info {stream} {consumer}",
         Subject::MetaGroup { .. } => "nats server report jetstream",
-        Subject::Other => return None,
+        Subject::Workload { .. } | Subject::Other => return None,
     };
     let is_of_account = matches!(subject, Subject::Stream { .. } | Subject::Consumer { .. });
     let fallback = if is_of_account { "nats stream report" } else { "nats server list" };

@@ -114,7 +114,9 @@ impl<'a> Told<'a> {
             let newest = newest.map(|finding| (row.line.severity, finding));
             if !row.is_effect {
                 causes.extend(newest);
-            } else if row.line.severity > Severity::Info {
+            } else if row.line.severity > Severity::Info && !row.line.code.starts_with("PLATFORM_")
+            {
+                // A pod that cannot start is no effect of the finding, which names it as its cause.
                 effects.extend(newest);
             }
         }

@@ -7,6 +7,9 @@ use crate::words::count;
 const IDLE: usize = 3;
 
 pub(super) fn looked_at(report: &SystemReport, assets: &[Subject]) -> Sentence {
+    if let Some(platform) = report.platform.as_ref().filter(|_| report.has_only_platform()) {
+        return count(platform.pods.len(), "pod", "pods").into();
+    }
     if report.has_only_logs() {
         return count(report.logs.len(), "log", "logs").into();
     }
@@ -42,9 +45,12 @@ pub(super) fn judged(report: &SystemReport) -> Sentence {
         report.checks.iter().filter(|check| check.subjects == 0).map(|check| check.code).collect();
     match idle.as_slice() {
         [] => text.into(),
-        others if report.has_only_logs() => {
-            format!("{text}. The logs decide nothing for {} checks", others.len()).into()
-        }
+        others if report.has_only_logs() => format!(
+            "{text}. The {} decide nothing for {} checks",
+            if report.logs.is_empty() { "objects" } else { "logs" },
+            others.len()
+        )
+        .into(),
         few if few.len() <= IDLE => {
             format!("{text}. {} had nothing to check", few.join(", ")).into()
         }

@@ -10,8 +10,10 @@ use super::{Candidate, Folded, Found, HEAD, PASTE, log};
 use crate::intake::archive::{assemble_gathered, of_archive};
 use crate::intake::budget::OpenBudget;
 use crate::intake::digest::{InputDigest, digest};
-use crate::intake::input::{Content, FileState, InputSource, Outcome};
+use crate::intake::dumps::{Roots, holds_objects, slashed};
+use crate::intake::input::{FileState, InputSource, Outcome};
 use crate::intake::names::{is_litter_folder, is_snapshot_name};
+use crate::intake::problem::Problem;
 
 /// How many archives may be inside each other. An archive can even contain itself.
 const MAX_DEPTH: usize = 4;
@@ -127,8 +129,7 @@ fn read(
         };
         return found;
     }
-    let mut problems: Vec<_> =
-        container.problems().iter().map(|it| of_archive(it, input)).collect();
+    let mut problems = problems_of(&container, input);
     if found.nested.is_empty() {
         let state = if problems.is_empty() { FileState::Ignored } else { FileState::NotRead };
         let outcome = Outcome::new(state, "an archive that is empty or cannot be read", "");
@@ -141,6 +142,18 @@ fn read(
     }
     found.problems.append(&mut problems);
     found
+}
+
+/// Those of the entries of a dump that are not read are left out, because they name pods.
+fn problems_of(container: &Container, input: &InputSource) -> Vec<Problem> {
+    let names = (0..container.entries().len()).filter(|_| !container.problems().is_empty());
+    let roots = Roots::among(&names.map(|index| slashed(container.name(index))).collect());
+    let is_private = |name: String| roots.of(&name).is_some() && !holds_objects(&name);
+    let public = container
+        .problems()
+        .iter()
+        .filter(|it| !it.entry.as_deref().map(slashed).is_some_and(is_private));
+    public.map(|it| of_archive(it, input)).collect()
 }
 
 /// Whether an archive has a problem that is not about one of its listed entries.
@@ -190,10 +203,7 @@ fn take_out(
     if let Some((_, log)) =
         logs.iter().find(|(offset, _)| entry.is_some_and(|it| it.offset() == *offset))
     {
-        return InputSource {
-            content: Content::Folded(log.clone()),
-            ..InputSource::held(path, Arc::default(), false)
-        };
+        return InputSource::folded(path, log.clone());
     }
     let refused = entry.and_then(|entry| entry.refused);
     let not_read = |what: &str, problem| {

@@ -14,7 +14,7 @@ use crate::intake::input::{FileState, InputSource, Outcome};
 use crate::logs::{Folder, LogFile};
 
 /// A file with more bytes than this is a log if its first 64 KiB have a line of a server, and then holds nothing else.
-const SMALL: u64 = 4 << 20;
+pub(super) const SMALL: u64 = 4 << 20;
 
 /// A log that was read.
 #[derive(Clone, Debug)]
@@ -44,7 +44,7 @@ fn fold(
 }
 
 /// Whether the start of a file has a line that certainly is from a server.
-fn is_log(head: &[u8]) -> bool {
+pub(super) fn is_log(head: &[u8]) -> bool {
     let (text, mut is_log) = (encoding::decode(head).text, false);
     if log::may_hold_lines(text.as_bytes()) {
         log::read(&mut text.as_bytes(), log::Order::OldestFirst, 0, &mut |line| {
@@ -54,7 +54,7 @@ fn is_log(head: &[u8]) -> bool {
     is_log
 }
 
-fn stream(head: &[u8], source: &mut dyn Read, limits: &Limits) -> Option<Folded> {
+pub(super) fn stream(head: &[u8], source: &mut dyn Read, limits: &Limits) -> Option<Folded> {
     let text = encoding::decode(head).text;
     Some(fold(text.as_bytes(), &mut log::decoded(head, source), limits, |_| {})?.0)
 }

@@ -3,6 +3,7 @@
 
 mod archive;
 mod log;
+mod platform;
 mod snapshot;
 mod text;
 
@@ -11,6 +12,7 @@ use std::io;
 use std::sync::Arc;
 
 use nats_hindsight_bundle::encoding;
+use nats_hindsight_bundle::platform::Objects;
 use nats_hindsight_snapshot::format::Limits;
 
 use super::archive::Assembled;
@@ -63,6 +65,7 @@ static KINDS: &[Kind] = &[
     kind(|it| it.starts_with(b"\x04\x22\x4d\x18"), Open::Unsupported("LZ4 data", UNPACK)),
     kind(|it| it.starts_with(b"MSCF\0\0\0\0"), Open::Unsupported("a CAB archive", UNPACK)),
     kind(is_encrypted, Open::Unsupported("encrypted data", "decrypt it and pass the result")),
+    kind(encoding::is_text, Open::With(platform::open)),
     kind(encoding::is_text, Open::With(log::open)),
     kind(|_| true, Open::With(snapshot::open)),
     kind(archive::is_zstd, Open::With(archive::open)),
@@ -120,6 +123,7 @@ pub(super) struct Found {
     /// Documents of a text.
     pub(super) pieces: Vec<Piece>,
     pub(super) log: Option<Arc<LogFile>>,
+    pub(super) objects: Option<Objects>,
     /// Files in an archive, which are inputs themselves.
     pub(super) nested: Vec<InputSource>,
     pub(super) problems: Vec<Problem>,
@@ -166,6 +170,7 @@ impl<'a> Candidate<'a> {
                 return Ok(Found { kind: "foreign", outcome, problems, ..Found::default() });
             }
             Content::Folded(log) => return Ok(log.found(self.input)),
+            Content::Dump(files) => return Ok(platform::open_dump(&self, files)),
             Content::Unpacked(files) => archive::open_unpacked(&self, files)?,
             Content::File(_) | Content::Held(_) => self.by_content()?,
         };

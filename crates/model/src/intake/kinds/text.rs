@@ -5,7 +5,7 @@ use std::io;
 
 use nats_hindsight_bundle::pasted::{self, Other, Remark, RemarkKind};
 
-use super::{Candidate, Found, log};
+use super::{Candidate, Found, log, platform};
 use crate::intake::input::{FileState, InputSource, Outcome};
 use crate::intake::problem::{Problem, REPORTED_TROUBLE};
 use crate::intake::saved::Piece;
@@ -20,27 +20,38 @@ const ASK: &str = "ask for the output of `nats audit gather`, or of `curl` on `/
 
 pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
     let bytes = file.input.read_up_to(file.limits.max_entry_length)?;
-    let Some((log, rest)) = log::in_text(&bytes, file.limits) else {
-        return Ok(Some(documents(file, &bytes)));
+    let Some((objects, rest)) = platform::in_text(file, &bytes)? else {
+        return Ok(Some(of_nats(file, &bytes)));
     };
+    let rest = of_nats(file, rest.as_bytes());
+    Ok(Some(if rest.outcome.state == FileState::Ignored { objects } else { both(objects, rest) }))
+}
+
+fn of_nats(file: &Candidate<'_>, bytes: &[u8]) -> Found {
+    let Some((log, rest)) = log::in_text(bytes, file.limits) else { return documents(file, bytes) };
     let (log, rest) = (log.found(file.input), documents(file, rest.as_bytes()));
     // Prose around the lines needs no mention, but a key or a configuration does.
     if rest.outcome.what == NOTHING || rest.outcome.what == outcome_of(Other::Json).what {
-        return Ok(Some(log));
+        return log;
     }
-    let is_whole = [&log, &rest]
+    both(log, rest)
+}
+
+/// A text that holds two kinds of evidence.
+fn both(first: Found, rest: Found) -> Found {
+    let is_whole = [&first, &rest]
         .iter()
         .all(|it| matches!(it.outcome.state, FileState::Read | FileState::Ignored));
     let is_lost = rest.outcome.state != FileState::Ignored;
     let outcome = Outcome {
         state: if is_whole { FileState::Read } else { FileState::PartlyRead },
-        what: format!("{}; {}", log.outcome.what, rest.outcome.what),
+        what: format!("{}; {}", first.outcome.what, rest.outcome.what),
         advice: rest.outcome.advice.filter(|advice| is_lost || advice != ASK),
     };
     let problems =
-        log.problems.into_iter().chain(rest.problems.into_iter().filter(|_| is_lost)).collect();
-    let kind = if rest.pieces.is_empty() { log.kind } else { rest.kind };
-    Ok(Some(Found { kind, outcome, problems, pieces: rest.pieces, ..log }))
+        first.problems.into_iter().chain(rest.problems.into_iter().filter(|_| is_lost)).collect();
+    let kind = if rest.pieces.is_empty() { first.kind } else { rest.kind };
+    Found { kind, outcome, problems, pieces: rest.pieces, log: first.log.or(rest.log), ..first }
 }
 
 fn documents(file: &Candidate<'_>, bytes: &[u8]) -> Found {
@@ -96,9 +107,11 @@ fn outcome_of(other: Other) -> Outcome {
             "lines like those of a server log, in a form that is not known",
             "ask for the log as the server wrote it",
         ),
-        Other::Kubernetes => {
-            (FileState::NotRead, "Kubernetes objects, which are not analyzed yet", ASK)
-        }
+        Other::Kubernetes => (
+            FileState::NotRead,
+            "output of `kubectl` in a form that is not read, such as a table or `describe`",
+            platform::GET,
+        ),
         Other::Configuration => (
             FileState::Ignored,
             "a configuration of nats-server, which is never quoted because it may hold passwords",

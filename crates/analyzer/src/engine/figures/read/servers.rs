@@ -72,6 +72,7 @@ fn values(process: &census::Server, rows: &Rows<'_>) -> ServerValues {
     let age_ms = process.age_ms.and_then(|age| u64::try_from(age).ok());
     let memory = rows.get(server::MEMORY);
     ServerValues {
+        platform: None,
         version: process.version.as_ref().map(|version| version.value.to_string()),
         meta_leader: false,
         uptime_ns: age_ms.map(|age| age.saturating_mul(1_000_000)),

@@ -15,7 +15,7 @@ use crate::report::{Event, Finding, Severity, Subject};
 use group::Parent;
 
 /// Checks outside the `OPT_` family whose findings at `info` are advice on the design of a system.
-const ADVICE: [&str; 10] = [
+const ADVICE: [&str; 11] = [
     "ACCOUNTS_004",
     "ACCOUNTS_005",
     "HINT_002",
@@ -25,6 +25,7 @@ const ADVICE: [&str; 10] = [
     "HINT_030",
     "HINT_033",
     "META_007",
+    "PLATFORM_004",
     "SERVER_017",
 ];
 

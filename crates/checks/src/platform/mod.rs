@@ -1,0 +1,34 @@
+//! What Kubernetes objects show: the causes of other findings, and the checks on what NATS cannot see.
+//!
+//! | module | has |
+//! |---|---|
+//! | `ends` | how the processes of a pod ended |
+//! | `states` | what keeps a pod from running, and the images that run |
+//! | `rollouts` | why versions stay mixed |
+//! | `causes` | the cause of each finding that has one |
+//! | `cause`, `kubectl` | its words, details, evidence and commands |
+
+mod cause;
+mod causes;
+mod ends;
+mod kubectl;
+mod platform_001_pod_not_running;
+mod platform_002_process_killed;
+mod platform_003_one_tag_two_images;
+mod platform_004_server_pod_at_risk;
+mod rollouts;
+mod states;
+
+#[doc(hidden)]
+pub use causes::{Brackets, Explained, explain};
+pub(crate) use states::memory_limit;
+
+use crate::check::Check;
+
+/// The family.
+pub const CHECKS: &[&Check] = &[
+    &platform_001_pod_not_running::CHECK,
+    &platform_002_process_killed::CHECK,
+    &platform_003_one_tag_two_images::CHECK,
+    &platform_004_server_pod_at_risk::CHECK,
+];

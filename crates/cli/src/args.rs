@@ -18,6 +18,7 @@ use crate::inspect::InspectArgs;
 use crate::inventory::InventoryArgs;
 use crate::manual::ManArgs;
 use crate::output::Color;
+use crate::redact::{RedactArgs, UnredactArgs};
 use crate::show::ShowArgs;
 use crate::test::TestArgs;
 use crate::timeline::TimelineArgs;
@@ -25,6 +26,7 @@ use crate::watch::WatchArgs;
 
 const EXAMPLES: &str = "\
 Examples:
+  hindsight analyze --example
   hindsight collect --context system --every 1m --out recordings
   hindsight analyze recordings
   hindsight inspect bundle.ndjson.zst
@@ -74,6 +76,10 @@ pub(crate) enum Command {
     Diff(DiffArgs),
     /// Cut a time range, or the smallest part that still shows a finding, out of a recording.
     Cut(CutArgs),
+    /// Write a copy in which names and addresses are replaced by pseudonyms, and which gives the same findings.
+    Redact(RedactArgs),
+    /// Put the real names back into a text about a redacted copy.
+    Unredact(UnredactArgs),
     /// Write a recording as tables, to ask what no check asks.
     Export(ExportArgs),
     /// Ask recordings in SQL what no check asks. This runs the program `hindsight-query`.

@@ -23,6 +23,7 @@ mod manual;
 mod output;
 mod progress;
 mod query;
+mod redact;
 mod results;
 mod selection;
 mod show;
@@ -112,6 +113,8 @@ fn run(cli: Cli) -> Result<ExitCode, CliError> {
         Command::Timeline(args) => timeline::run(&args, loader),
         Command::Diff(args) => diff::run(&args, loader),
         Command::Cut(args) => cut::run(&args, loader.rules()),
+        Command::Redact(args) => redact::run(&args),
+        Command::Unredact(args) => redact::restore(&args),
         Command::Export(args) => export::run(&args, loader),
         Command::Query { .. } if cli.releases.is_some() => Err(CliError::Usage(
             "`hindsight query` always uses the built-in release data".to_owned(),

@@ -1,10 +1,11 @@
 //! Opens the recordings given on the command line.
 
 use std::ffi::OsString;
-use std::io::{self, IsTerminal as _};
+use std::fs::{self, File};
+use std::io::{self, IsTerminal as _, Read as _};
 
 use clap::Args;
-use nats_hindsight_model::intake::{self, Intake, Source};
+use nats_hindsight_model::intake::{self, Intake, IntakeError, Source};
 use nats_hindsight_model::logs::LogZone;
 use nats_hindsight_snapshot::format::Limits;
 
@@ -81,6 +82,30 @@ pub(crate) fn named(paths: &[OsString], limits: &Limits) -> Result<Vec<Source>, 
         ));
     }
     Ok(paths.iter().map(|path| Source::from_argument(path, limits)).collect::<Result<_, _>>()?)
+}
+
+/// The sources that paths name, in a form that can be read more than once.
+pub(crate) fn held(paths: &[OsString], limits: &Limits) -> Result<Vec<Source>, CliError> {
+    let named = named(paths, limits)?.into_iter();
+    Ok(named.map(|source| hold_pipe(source, limits)).collect::<Result<_, _>>()?)
+}
+
+/// Reads a pipe into memory, as the intake would.
+fn hold_pipe(source: Source, limits: &Limits) -> Result<Source, IntakeError> {
+    let path = match &source {
+        Source::Path(path) if fs::metadata(path).is_ok_and(|it| !it.is_file() && !it.is_dir()) => {
+            path
+        }
+        _ => return Ok(source),
+    };
+    let (name, limit, mut bytes) = (path.display().to_string(), limits.stdin_held, Vec::new());
+    match File::open(path)
+        .and_then(|pipe| pipe.take(limit.saturating_add(1)).read_to_end(&mut bytes))
+    {
+        Err(source) => Err(IntakeError::Unreadable { name, source }),
+        Ok(length) if length as u64 > limit => Err(IntakeError::TooLarge { name, limit }),
+        Ok(_) => Ok(Source::Held { name, bytes: bytes.into() }),
+    }
 }
 
 /// Opens sources as recordings.

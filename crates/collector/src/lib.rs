@@ -46,7 +46,7 @@ pub use expectations::ExpectationsError;
 pub use http::HttpTarget;
 pub use record::{Output, OutputError};
 pub use retention::{Keep, Removed};
-pub use run::{CollectError, run};
+pub use run::{CollectError, NewRedaction, run, run_redacted};
 pub use secret::Secret;
 pub use selection::{Profile, Selection, SelectionError};
 pub use settings::{Settings, Timing};

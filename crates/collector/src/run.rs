@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{NAME, VERSION, file_name};
 use nats_hindsight_snapshot::lines::{
-    AskedLine, Cause, CollectorLine, EpochLine, ExpectsLine, FormatName, RunLine,
+    AskedLine, Cause, CollectorLine, EpochLine, ExpectsLine, FormatName, Redaction, RunLine,
 };
 use uuid::Uuid;
 
@@ -22,7 +22,7 @@ use crate::epoch::{ConnectionIdentity, Epoch, Observed};
 use crate::events::EpochPart;
 use crate::expectations::{self, ExpectationsError};
 use crate::leaf::ClosedLinks;
-use crate::record::{Clock, OutputError, Recorder, WriterTask};
+use crate::record::{Clock, Hiding, OutputError, Recorder, WriterTask};
 use crate::retention::{Latest, Removed, Retention};
 use crate::schedule::Schedule;
 use crate::scrub::UserKey;
@@ -61,9 +61,30 @@ pub fn run(
     settings: &Settings,
     watch: Arc<dyn Watch>,
 ) -> Result<Option<EpochSummary>, CollectError> {
+    run_with(settings, watch, None)
+}
+
+/// Makes the redaction of one epoch. Each has its own, so that memory does not grow with the names of a long run.
+pub type NewRedaction<'a> = dyn Fn() -> Box<dyn Redaction> + 'a;
+
+/// The same as [`run`], but no name reaches the output. The snapshots in the output folder cannot tell such a run
+/// which servers and services to expect.
+pub fn run_redacted(
+    settings: &Settings,
+    watch: Arc<dyn Watch>,
+    redaction: &NewRedaction<'_>,
+) -> Result<Option<EpochSummary>, CollectError> {
+    run_with(settings, watch, Some(redaction))
+}
+
+fn run_with(
+    settings: &Settings,
+    watch: Arc<dyn Watch>,
+    redaction: Option<&NewRedaction<'_>>,
+) -> Result<Option<EpochSummary>, CollectError> {
     let runtime =
         tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
-    let result = runtime.block_on(run_until_stopped(settings, watch));
+    let result = runtime.block_on(run_until_stopped(settings, watch, redaction));
     // An HTTP request that hangs in its thread must not keep the program running.
     runtime.shutdown_timeout(Duration::from_millis(100));
     result
@@ -77,6 +98,7 @@ struct Run<'a> {
     id: String,
     collector_id: String,
     user_key: UserKey,
+    redaction: Option<&'a NewRedaction<'a>>,
     connections: Connections,
     expects: ExpectsLine,
     closed_links: ClosedLinks,
@@ -88,6 +110,7 @@ struct Run<'a> {
 async fn run_until_stopped(
     settings: &Settings,
     watch: Arc<dyn Watch>,
+    redaction: Option<&NewRedaction<'_>>,
 ) -> Result<Option<EpochSummary>, CollectError> {
     let stop = Stop::on_signals()?;
     let expects = expectations::load(settings)?;
@@ -117,7 +140,8 @@ async fn run_until_stopped(
         stop,
         id: Uuid::new_v4().to_string(),
         user_key: settings.output.user_key()?,
-        retention: retention(settings, &collector_id),
+        redaction,
+        retention: retention(settings, &collector_id, redaction),
         collector_id,
         connections,
         expects,
@@ -137,9 +161,17 @@ fn is_disk_full(error: &CollectError) -> bool {
         })
 }
 
-fn retention(settings: &Settings, collector: &str) -> Option<Retention> {
+fn retention(
+    settings: &Settings,
+    collector: &str,
+    redaction: Option<&NewRedaction<'_>>,
+) -> Option<Retention> {
     let folder = settings.output.folder().filter(|_| !settings.keep.everything())?;
-    Some(Retention::new(settings.keep, folder, &settings.system, collector))
+    let written =
+        redaction.map(|new| new()).map(|it| (it.system(&settings.system), it.collector(collector)));
+    let (system, collector) =
+        written.unwrap_or_else(|| (settings.system.clone(), collector.to_owned()));
+    Some(Retention::new(settings.keep, folder, &system, &collector))
 }
 
 impl Run<'_> {
@@ -194,17 +226,19 @@ impl Run<'_> {
             () = self.stop.requested() => return Ok(None),
         };
         let header = self.header(&clock, sequence, ticks_skipped);
+        let redaction = self.redaction.map(|new| new());
+        let header = redaction.as_ref().map(|it| it.header(&header)).unwrap_or(header);
         let start = header.start;
         let file_name = Some(file_name(&header.system, start, &header.uuid));
         let latest = Latest { file_name, start };
         let sink = settings
             .output
-            .open(&settings.system, header.start, &header.uuid)
+            .open(&header.system, header.start, &header.uuid)
             .map_err(OutputError::from)?;
         let watch = Arc::clone(&self.watch);
         let on_reply = Arc::new(move || watch.reply_received());
-        let key = self.user_key.clone();
-        let (writer, recorder) = WriterTask::start(sink, header, key, on_reply).await?;
+        let hiding = Hiding { key: self.user_key.clone(), redaction };
+        let (writer, recorder) = WriterTask::start(sink, header, hiding, on_reply).await?;
         let (observed, interrupted) = self.record(clock, identified, recorder, &writer).await;
         let next =
             expectations::next(&self.expects, &observed, clock.start, settings.timing.forget_after);
@@ -307,6 +341,7 @@ impl Run<'_> {
     fn header(&self, clock: &Clock, sequence: u64, ticks_skipped: u64) -> EpochLine {
         let settings = self.settings;
         EpochLine {
+            redacted: None,
             format: FormatName { name: NAME.to_owned(), version: VERSION.to_owned() },
             uuid: Uuid::new_v4().to_string(),
             system: settings.system.clone(),

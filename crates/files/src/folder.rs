@@ -52,6 +52,11 @@ impl NewFolder {
         Ok(file)
     }
 
+    /// Where the files are until the commit.
+    pub fn files(&self) -> &[PathBuf] {
+        &self.files
+    }
+
     /// Moves all files to their destination. If one cannot be moved, the others are taken back.
     pub fn commit(self) -> io::Result<()> {
         for path in &self.files {

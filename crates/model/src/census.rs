@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_snapshot::lines::RedactedLine;
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::clocks::later_by_us;
@@ -225,7 +226,10 @@ impl Census {
         let counting = servers.values().filter(|s| s.active_servers.is_some()).count() as u64;
         let requests = requests::by_target(tables);
         let beyond = beyond(tables, &routes);
-        let gathered = tables.header().format.name == GATHERER && tables.whole();
+        let copy_of = tables.header().redacted.as_ref().and_then(|it| it.from.as_deref());
+        let gathered = (tables.header().format.name == GATHERER
+            || copy_of == Some(RedactedLine::ARCHIVE))
+            && tables.whole();
         let ports = BTreeMap::new();
         let cut_off = requests::cut_off(tables, &servers);
         let census = Self {

@@ -12,6 +12,7 @@
 //! | [`settings`], [`version`] | settings of servers, and how versions compare |
 //! | [`connection_lists`], [`events`] | lists of connections, and events that servers publish |
 //! | `logs` | logs of nats-server, as runs and bursts of lines |
+//! | `names` | what can be told from a name |
 //! | [`expected`] | the servers and services that the collector expected |
 //! | [`systems`], [`clocks`] | which epochs are of one system, and in which order |
 //! | [`order`] | one sort for all who need an order |
@@ -28,6 +29,8 @@ pub mod expected;
 pub mod intake;
 #[doc(hidden)]
 pub mod logs;
+#[doc(hidden)]
+pub mod names;
 pub mod order;
 mod parts;
 #[doc(hidden)]

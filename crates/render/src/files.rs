@@ -34,7 +34,7 @@ pub(crate) fn listed(inputs: &[Input]) -> Vec<File<'_>> {
     STATES.into_iter().flat_map(in_state).collect()
 }
 
-/// `3 read, 1 not read, 2 ignored`; nothing if all files were read.
+/// `3 read, 1 not read, 2 ignored`; nothing if all files were read and none is redacted.
 pub(crate) fn counts(inputs: &[Input]) -> Option<String> {
     let number = |state| {
         inputs.iter().flat_map(Input::files).filter(|file| file.outcome.state == state).count()
@@ -43,5 +43,8 @@ pub(crate) fn counts(inputs: &[Input]) -> Option<String> {
     let counts =
         [read, partly_read, not_read, ignored].into_iter().filter(|(number, _)| *number > 0);
     let counts: Vec<String> = counts.map(|(number, name)| format!("{number} {name}")).collect();
-    (not_read.0 + partly_read.0 + ignored.0 > 0).then(|| counts.join(", "))
+    let is_redacted = inputs.iter().flat_map(Input::files).any(|file| file.outcome.redacted);
+    let redacted = if is_redacted { "; names are redacted" } else { "" };
+    (not_read.0 + partly_read.0 + ignored.0 > 0 || is_redacted)
+        .then(|| counts.join(", ") + redacted)
 }

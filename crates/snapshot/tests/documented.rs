@@ -53,6 +53,7 @@ fn header() -> EpochLine {
         ..ConnectionLine::default()
     };
     EpochLine {
+        redacted: None,
         format: FormatName { name: NAME.to_owned(), version: VERSION.to_owned() },
         uuid: UUID.to_owned(),
         system: "prod".to_owned(),

@@ -274,19 +274,11 @@ pub fn count(number: usize, one: &str, many: &str) -> String {
 /// A name with `*` for its numbers and ids, so that the names that one program made are equal: `nightly-*`.
 #[doc(hidden)]
 pub fn family(name: &str) -> String {
-    let is_id = |word: &str| {
-        let has = |is: fn(&u8) -> bool| word.bytes().filter(is).count();
-        let is_random = has(u8::is_ascii_uppercase) >= 3 && has(u8::is_ascii_lowercase) >= 3;
-        let is_numbered = word
-            .trim_end_matches(|c: char| c.is_ascii_digit())
-            .contains(|c: char| c.is_ascii_digit());
-        word.len() >= 8 && (is_random || is_numbered || has(u8::is_ascii_hexdigit) == word.len())
-    };
     let mut family = String::new();
     for part in name.split_inclusive(|c: char| !c.is_alphanumeric()) {
         let word = part.trim_end_matches(|c: char| !c.is_alphanumeric());
         // The short parts of a UUID follow a long one.
-        let is_whole = is_id(word)
+        let is_whole = nats_hindsight_model::names::is_id(word)
             || (family.ends_with("*-") && word.bytes().all(|it| it.is_ascii_hexdigit()));
         for (at, c) in part.char_indices() {
             if !(c.is_ascii_digit() || (is_whole && at < word.len())) {

@@ -16,6 +16,7 @@ mod logs;
 mod mistakes;
 mod nats_commands;
 mod recorder;
+mod redacted;
 mod scale;
 mod secrets;
 mod settings_by_release;

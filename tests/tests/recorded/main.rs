@@ -42,6 +42,7 @@ mod page;
 mod parity;
 mod platform;
 mod properties;
+mod redacted;
 mod registry;
 mod released;
 mod releases;

@@ -76,7 +76,8 @@ impl RowCheck for InactiveJwtImport {
 type Inactive = BTreeMap<Shared, (Cause, BTreeSet<SmolStr>)>;
 
 fn bad(account: &Seen<'_, AccountDetail>, inactive: &Inactive) -> Option<Bad> {
-    let (first, (cause, _)) = inactive.first_key_value()?;
+    // By cause and not by name, so that a redacted copy tells the same one.
+    let (first, (cause, _)) = inactive.iter().min_by_key(|(_, (cause, _))| *cause)?;
     let exporter = account.name_of_account(&first.account);
     let what = match inactive.len() {
         1 => "an inactive import".to_owned(),
@@ -133,7 +134,7 @@ fn inactive_imports<'a>(
 }
 
 /// Why an import does not work.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Cause {
     NoAccount,
     NoExport,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use sha2::{Digest, Sha256};
+use nats_hindsight_model::names::peer_id;
 use smol_str::{SmolStr, format_smolstr};
 
 use super::attendance::Attendance;
@@ -44,13 +44,6 @@ impl History {
         let known = self.names.iter().find(|name| peer_id(name) == id);
         known.cloned().unwrap_or_else(|| format_smolstr!("peer {id}"))
     }
-}
-
-/// The id that a server has in Raft groups. It is made from its name, so a renamed server is a new peer.
-fn peer_id(name: &str) -> String {
-    const DIGITS: &[u8; 62] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-    let digest = Sha256::digest(name);
-    digest.iter().take(8).map(|byte| char::from(DIGITS[usize::from(*byte) % 62])).collect()
 }
 
 #[cfg(test)]

@@ -45,7 +45,7 @@ pub(super) fn known(
 ) -> Result<BTreeMap<String, Severity>, CliError> {
     inputs.add([path]);
     let limits = Limits::default();
-    let sources = report_file::sources(&[path.into()], &limits)?;
+    let sources = sources::held(&[path.into()], &limits)?;
     for source in &sources {
         if let Some(stored) = report_file::read(source).map_err(|why| refused(path, &why))? {
             return Ok(open_findings(stored));

@@ -3,6 +3,7 @@
 mod baseline;
 mod browser;
 mod format;
+mod names;
 mod outcome;
 mod report_file;
 mod saved;
@@ -19,7 +20,8 @@ use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::{Report, Severity};
 use nats_hindsight_changes::timeline;
 use nats_hindsight_files::Inputs;
-use nats_hindsight_model::intake::Intake;
+use nats_hindsight_model::intake::{Intake, Source};
+use nats_hindsight_redact::Restorer;
 use nats_hindsight_render::html::Changed;
 use nats_hindsight_render::{
     csv, github, html, json, jsonl, junit, markdown, not_seen, prometheus, sarif, text,
@@ -30,6 +32,7 @@ use nats_hindsight_settings::time::Time;
 use crate::error::{CliError, print_message};
 use crate::output::{Color, print, printed};
 use crate::progress::Progress;
+use crate::redact::secrets;
 use crate::selection::Selection;
 use crate::sources::{self, SourceArgs};
 use crate::{interrupt, results};
@@ -41,6 +44,7 @@ const COMPARED_MIB: u64 = 64;
 
 const EXAMPLES: &str = "\
 Examples:
+  hindsight analyze --example
   hindsight analyze recordings
   hindsight analyze recordings --open
   hindsight analyze a1.log a2.log.gz --log-zone Europe/Berlin
@@ -62,7 +66,7 @@ Exit codes:
      or a file with evidence was not read";
 
 #[derive(Debug, Args)]
-#[command(after_help = EXAMPLES)]
+#[command(after_help = EXAMPLES, mut_arg("paths", |it| it.required(false).required_unless_present("example")))]
 #[expect(clippy::struct_excessive_bools, reason = "each is a switch of the command line")]
 pub(crate) struct AnalyzeArgs {
     #[command(flatten)]
@@ -117,6 +121,12 @@ pub(crate) struct AnalyzeArgs {
     #[arg(long)]
     require_coverage: bool,
 
+    /// Put the real names back into the report of a redacted copy, from the map of `hindsight redact`.
+    #[arg(long, value_name = "MAP")]
+    names: Option<PathBuf>,
+    /// Analyze a built-in recording of a real cluster, in which a server hangs. Its findings do not set the exit code.
+    #[arg(long, conflicts_with = "paths")]
+    example: bool,
     /// Number of threads. Does not change the report.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     threads: Option<u16>,
@@ -171,7 +181,7 @@ pub(crate) fn run(
     let named = if args.check.is_empty() { &[] } else { &named[..] };
     let outcome = Outcome::from_report(
         &report,
-        args.fail_on.severity(),
+        args.fail_on.severity().filter(|_| !args.example),
         args.fail_on_open,
         args.require_coverage.then_some(named),
     );
@@ -209,20 +219,45 @@ fn read(
 ) -> Result<(Report, Vec<Changed>), CliError> {
     let (paths, limits) = (args.sources.paths(), sources::limits(&args.sources)?);
     let destinations = || args.report.iter().map(|(_, path)| path.as_path());
-    let sources = report_file::sources(paths, &limits)?;
+    let sources = if args.example { vec![example()] } else { sources::held(paths, &limits)? };
     inputs.add(paths);
+    inputs.add(&args.names);
     if let Some(report) = saved::read(&sources, args)? {
         results::protect(inputs, destinations())?;
-        return Ok((report, Vec::new()));
+        let names = args
+            .names
+            .as_deref()
+            .map(|map| secrets::restorer_for(map, std::iter::empty()))
+            .transpose()?;
+        return named(report, Vec::new(), names);
     }
     let mut intake = sources::open_sources(&sources, &limits)?;
     intake.set_log_zones(args.sources.log_zones());
     saved::note_skipped(paths, &intake);
     inputs.add(results::recorded_in(&intake));
     results::protect(inputs, destinations())?;
+    let keys =
+        intake.epochs.iter().filter_map(|it| Some(it.head.redacted.as_ref()?.key_id.as_str()));
+    let names = args.names.as_deref().map(|map| secrets::restorer_for(map, keys)).transpose()?;
     args.selection.restrict(args.at.as_ref(), &intake, options)?;
     let report = judge(&intake, options, args.writes(&[Format::Html, Format::Json]))?;
-    Ok((report, changes(args, &intake, options)?))
+    named(report, changes(args, &intake, options)?, names)
+}
+
+fn named(
+    report: Report,
+    changes: Vec<Changed>,
+    names: Option<Restorer>,
+) -> Result<(Report, Vec<Changed>), CliError> {
+    match names {
+        Some(names) => names::restore(&report, &changes, &names),
+        None => Ok((report, changes)),
+    }
+}
+
+fn example() -> Source {
+    let bytes = include_bytes!("../../example/hung-server.ndjson.zst");
+    Source::Held { name: "example".to_owned(), bytes: bytes.as_slice().into() }
 }
 
 /// Checks the settings before any recording is opened, so that mistakes show at once.

@@ -1,20 +1,17 @@
 //! Tells a JSON report from a recording by its content, as editors, shells and `jq` leave it.
 
 use std::borrow::Cow;
-use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
 use nats_hindsight_bundle::encoding::{decode, is_text};
-use nats_hindsight_model::intake::{IntakeError, Source};
-use nats_hindsight_snapshot::format::Limits;
+use nats_hindsight_model::intake::Source;
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 
-use crate::error::{CliError, print_message};
-use crate::sources;
+use crate::error::print_message;
 
 /// Most GiB of a report, after it is unpacked.
 pub(super) const MAX_GIB: u64 = 1;
@@ -34,30 +31,6 @@ const FIELDS: [&str; 9] = [
     "version",
     "worst_first",
 ];
-
-/// The sources that paths name, in a form that can be looked at before the intake reads it.
-pub(super) fn sources(paths: &[OsString], limits: &Limits) -> Result<Vec<Source>, CliError> {
-    let named = sources::named(paths, limits)?.into_iter();
-    Ok(named.map(|source| hold_pipe(source, limits)).collect::<Result<_, _>>()?)
-}
-
-/// Reads a pipe into memory, as the intake would.
-fn hold_pipe(source: Source, limits: &Limits) -> Result<Source, IntakeError> {
-    let path = match &source {
-        Source::Path(path) if fs::metadata(path).is_ok_and(|it| !it.is_file() && !it.is_dir()) => {
-            path
-        }
-        _ => return Ok(source),
-    };
-    let (name, limit, mut bytes) = (path.display().to_string(), limits.stdin_held, Vec::new());
-    match File::open(path)
-        .and_then(|pipe| pipe.take(limit.saturating_add(1)).read_to_end(&mut bytes))
-    {
-        Err(source) => Err(IntakeError::Unreadable { name, source }),
-        Ok(length) if length as u64 > limit => Err(IntakeError::TooLarge { name, limit }),
-        Ok(_) => Ok(Source::Held { name, bytes: bytes.into() }),
-    }
-}
 
 /// The report in a source; `None` if it is something else. The intake explains a path that cannot be read.
 pub(super) fn read<T: DeserializeOwned>(source: &Source) -> Result<Option<T>, String> {

@@ -26,8 +26,12 @@ use nats_hindsight_collector::{
 };
 use nats_hindsight_settings::size;
 
+use nats_hindsight_redact::{Key, Redactor};
+
 pub(crate) use self::misplaced::without_credentials;
 use self::progress::Progress;
+use crate::error::CliError;
+use crate::redact::secrets;
 
 /// Every request was answered.
 const COMPLETE: u8 = 0;
@@ -76,6 +80,12 @@ pub(crate) struct CollectArgs {
     /// Show the requests per endpoint, also if all were answered
     #[arg(short, long, help_heading = "Recording")]
     verbose: bool,
+    /// Replace names and addresses by pseudonyms before anything is written, as `hindsight redact` does
+    #[arg(long, requires = "key", conflicts_with = "expect_from", help_heading = "Recording")]
+    redact: bool,
+    /// The key for --redact, outside the output folder. It is created if it does not exist
+    #[arg(long, value_name = "FILE", requires = "redact", help_heading = "Recording")]
+    key: Option<PathBuf>,
 }
 
 // The options that `collect`, `watch` and `gate` share. A doc comment would replace their descriptions.
@@ -164,15 +174,34 @@ pub(crate) fn run(args: CollectArgs) -> ExitCode {
     if dry_run {
         return plan(&settings);
     }
+    let key = match args.key.filter(|_| args.redact).map(|path| key(&path, &settings)).transpose() {
+        Ok(key) => key,
+        Err(error) => {
+            error.print();
+            return ExitCode::from(USAGE);
+        }
+    };
     let progress = Arc::new(Progress::new(settings.every.is_some()));
     let watch = Arc::clone(&progress);
-    let result = nats_hindsight_collector::run(&settings, watch);
+    let result = match key {
+        Some(key) => nats_hindsight_collector::run_redacted(&settings, watch, &|| {
+            Box::new(Redactor::new(key.clone()))
+        }),
+        None => nats_hindsight_collector::run(&settings, watch),
+    };
     progress.clear();
     match result {
         Ok(Some(summary)) => ExitCode::from(finish(&summary, &settings, args.verbose)),
         Ok(None) => ExitCode::from(PARTIAL),
         Err(error) => failed(&error),
     }
+}
+
+fn key(path: &Path, settings: &Settings) -> Result<Key, CliError> {
+    if let Some(folder) = settings.output.folder() {
+        secrets::keep_apart(folder, Some(path), None)?;
+    }
+    secrets::key(Some(path))
 }
 
 /// Prints the plan of a dry run to standard output.

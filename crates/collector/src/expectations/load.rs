@@ -101,6 +101,16 @@ fn newest_epoch(path: &Path, system: Option<&str>) -> io::Result<Option<StoredEx
     let Some(start) = frames.iter().map(|frame| frame.line.start).max() else { return Ok(None) };
     frames.retain(|frame| frame.line.start == start);
     frames.sort_by_key(|frame| frame.line.endpoint == Endpoint::END);
+    // Nobody answers to a pseudonym.
+    let mut is_redacted = false;
+    for frame in frames.iter().filter(|frame| frame.line.endpoint == Endpoint::EPOCH) {
+        each_line(&file, frame, &limits, |line| {
+            is_redacted |= matches!(line, Line::Epoch(header) if header.redacted.is_some());
+        })?;
+    }
+    if is_redacted {
+        return Ok(None);
+    }
     let mut found = None;
     for frame in &frames {
         let expects = expects_in(&file, frame, &limits)?;

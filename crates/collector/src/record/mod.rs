@@ -7,4 +7,4 @@ mod recorder;
 pub(crate) use clock::{Clock, micros};
 pub(crate) use output::Sink;
 pub use output::{Output, OutputError};
-pub(crate) use recorder::{Recorder, Reply, WriterTask};
+pub(crate) use recorder::{Hiding, Recorder, Reply, WriterTask};

@@ -8,8 +8,10 @@ use jiff::Timestamp;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{ReplyBody, SnapshotWriter, WriteError};
 use nats_hindsight_snapshot::lines::{
-    CaptureLine, EndLine, EpochLine, EventLine, ExpectsLine, FilterLine, PageLine, ReplyLine,
+    CaptureLine, EndLine, EpochLine, EventLine, ExpectsLine, FilterLine, PageLine, Redaction,
+    ReplyLine,
 };
+use serde_json::value::RawValue;
 use tokio::runtime::Handle;
 use tokio::sync::{OwnedSemaphorePermit, mpsc};
 use tokio::task::JoinHandle;
@@ -83,6 +85,12 @@ impl Recorder {
     }
 }
 
+/// What is hidden before a line is written: credentials always, and names on request.
+pub(crate) struct Hiding {
+    pub(crate) key: UserKey,
+    pub(crate) redaction: Option<Box<dyn Redaction>>,
+}
+
 /// The thread that writes one epoch.
 pub(crate) struct WriterTask {
     lines: mpsc::Sender<Line>,
@@ -95,7 +103,7 @@ impl WriterTask {
     pub(crate) async fn start(
         sink: Sink,
         header: EpochLine,
-        key: UserKey,
+        hiding: Hiding,
         on_reply: OnReply,
     ) -> Result<(Self, Recorder), OutputError> {
         let (lines, queue) = mpsc::channel(QUEUE);
@@ -104,7 +112,7 @@ impl WriterTask {
             .await
             .map_err(|_| OutputError::Stopped)??;
         let handle = Handle::current();
-        let thread = tokio::task::spawn_blocking(move || write(writer, queue, &key, &handle));
+        let thread = tokio::task::spawn_blocking(move || write(writer, queue, &hiding, &handle));
         let recorder = Recorder { lines: lines.clone(), coverage: Arc::clone(&coverage), on_reply };
         Ok((Self { lines, coverage, thread }, recorder))
     }
@@ -132,9 +140,10 @@ impl WriterTask {
 fn write(
     mut writer: SnapshotWriter<Sink>,
     mut queue: mpsc::Receiver<Line>,
-    key: &UserKey,
+    hiding: &Hiding,
     handle: &Handle,
 ) -> Result<(EndLine, String), OutputError> {
+    let redaction = hiding.redaction.as_deref();
     let mut looked = Instant::now();
     loop {
         // Also checked while lines arrive: a busy endpoint must not keep the buffers of others in
@@ -148,13 +157,18 @@ fn write(
         match line {
             Err(_) => {}
             Ok(None) => return Err(OutputError::Stopped),
-            Ok(Some(Line::Reply(reply))) => write_reply(&mut writer, &reply, key)?,
+            Ok(Some(Line::Reply(reply))) => write_reply(&mut writer, &reply, hiding)?,
             Ok(Some(Line::Event(event))) => {
-                write_event(&mut writer, &event.0, event.1.clone(), key)?;
+                write_event(&mut writer, &event.0, event.1.clone(), hiding)?;
             }
-            Ok(Some(Line::Capture(capture))) => writer.capture(&capture)?,
+            Ok(Some(Line::Capture(capture))) => {
+                writer.capture(
+                    redaction.map(|it| it.capture(&capture)).as_ref().unwrap_or(&capture),
+                )?;
+            }
             Ok(Some(Line::End { interrupted, remember })) => {
-                let (end, sink) = writer.finish(Timestamp::now(), interrupted, *remember)?;
+                let remember = redaction.map(|it| it.expects(&remember)).unwrap_or(*remember);
+                let (end, sink) = writer.finish(Timestamp::now(), interrupted, remember)?;
                 return Ok((end, sink.commit()?));
             }
         }
@@ -165,17 +179,20 @@ fn write_event(
     writer: &mut SnapshotWriter<Sink>,
     event: &HeardEvent,
     account: Option<String>,
-    key: &UserKey,
+    Hiding { key, redaction }: &Hiding,
 ) -> Result<(), WriteError> {
     let (body, scrubbed) = scrubbed(&event.body, EVENT_SECRETS, key);
-    writer.event(&EventLine {
+    let line = EventLine {
         arrival: event.arrival,
         subject: event.subject.clone(),
         account,
         scrubbed,
         body: body.json(),
         body_base64: body.base64().map(str::to_owned),
-    })
+    };
+    let Some(redaction) = redaction else { return writer.event(&line) };
+    let Some((line, body)) = redaction.event(&line) else { return Ok(()) };
+    writer.event(&EventLine { body: body.as_deref(), ..line })
 }
 
 /// The body without credentials, and the paths of the fields that contained some.
@@ -189,10 +206,10 @@ fn scrubbed(body: &[u8], secretive: &[Secretive], key: &UserKey) -> (ReplyBody, 
 fn write_reply(
     writer: &mut SnapshotWriter<Sink>,
     reply: &Reply,
-    key: &UserKey,
+    Hiding { key, redaction }: &Hiding,
 ) -> Result<(), WriteError> {
     let (body, paths) = scrubbed(&reply.body, reply.secretive, key);
-    writer.reply(&ReplyLine {
+    let line = ReplyLine {
         endpoint: reply.endpoint.clone(),
         subject: reply.subject.clone(),
         source: reply.source.clone(),
@@ -204,5 +221,8 @@ fn write_reply(
         scrubbed: paths,
         body: body.json(),
         body_base64: body.base64().map(str::to_owned),
-    })
+    };
+    let Some(redaction) = redaction else { return writer.reply(&line) };
+    let body = redaction.body(&line.endpoint, line.source.as_deref(), line.body.map(RawValue::get));
+    writer.reply(&redaction.reply(&line, &body))
 }

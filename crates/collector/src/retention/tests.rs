@@ -33,6 +33,7 @@ fn test_folder(keep: Keep) -> TestFolder {
 fn header(system: &str, collector: &str, days_ago: i64) -> EpochLine {
     let now: Timestamp = NOW.parse().unwrap();
     EpochLine {
+        redacted: None,
         format: FormatName { name: "nats-hindsight-snapshot".into(), version: "1.0".into() },
         uuid: uuid::Uuid::new_v4().to_string(),
         system: system.to_owned(),

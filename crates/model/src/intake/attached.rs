@@ -52,6 +52,12 @@ impl Intake {
         self.epochs.first().map(|epoch| &epoch.platform).or_else(of_inputs)?.as_deref()
     }
 
+    /// The path of each log, with the number of its copy.
+    #[doc(hidden)]
+    pub fn copied_logs(&self) -> Vec<(&str, usize)> {
+        self.logs().into_iter().filter_map(|(path, log)| Some((path, log.copy?))).collect()
+    }
+
     /// Whether an input is a log of nats-server.
     pub fn has_logs(&self) -> bool {
         !self.logs().is_empty()

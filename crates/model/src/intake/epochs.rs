@@ -1,5 +1,6 @@
 //! Puts everything that was found in the inputs together into epochs.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use nats_hindsight_snapshot::format::Limits;
@@ -25,6 +26,7 @@ pub(super) fn assemble(opened: Opened, limits: &Limits) -> (Vec<EpochIndex>, Vec
             Err(unusable) => problems.push(unusable),
         }
     }
+    let mut epochs = with_bounds(epochs);
     let mut archives = archive::without_repeats(archives, &mut problems);
     archive::mark_overlaps(&mut archives);
     epochs.extend(archives.into_iter().map(|epoch| of_archive(epoch, &limits)));
@@ -33,6 +35,21 @@ pub(super) fn assemble(opened: Opened, limits: &Limits) -> (Vec<EpochIndex>, Vec
         order(a).cmp(&order(b)).then_with(|| a.uuid.cmp(&b.uuid))
     });
     (epochs, problems)
+}
+
+/// A redacted copy stores the bounds of an epoch with rounded numbers as snapshots of their own.
+fn with_bounds(all: Vec<EpochIndex>) -> Vec<EpochIndex> {
+    let is_bound = |epoch: &EpochIndex| epoch.head.redacted.as_ref().is_some_and(|it| it.is_bound);
+    let (bounds, mut epochs): (Vec<_>, Vec<_>) = all.into_iter().partition(is_bound);
+    let mut bounds: BTreeMap<_, _> = bounds.into_iter().map(|it| (it.uuid.clone(), it)).collect();
+    for epoch in &mut epochs {
+        if let Some([least, most]) = epoch.head.redacted.as_ref().and_then(|it| it.bounds.as_ref())
+        {
+            let both = bounds.remove(least).zip(bounds.remove(most));
+            epoch.bounds = both.map(|both| Box::new(both.into()));
+        }
+    }
+    epochs
 }
 
 fn of_snapshot(assembled: snapshot::Assembled, limits: &Arc<Limits>) -> EpochIndex {

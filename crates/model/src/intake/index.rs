@@ -7,7 +7,7 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Limits, Line};
-use nats_hindsight_snapshot::lines::{EndLine, EpochLine};
+use nats_hindsight_snapshot::lines::{EndLine, EpochLine, RedactedLine};
 
 use super::lines::{Decode, ReadLine};
 use super::origin::{EpochReader, Origin};
@@ -71,12 +71,13 @@ impl EpochIndex {
 
     /// Whether it is made of saved replies or of output of the `nats` tool.
     pub fn is_saved(&self) -> bool {
-        self.saved().is_some()
+        self.saved().is_some() || self.copy_of() == Some(RedactedLine::SAVED)
     }
 
     /// Whether nothing says when it was recorded. Its start is then [`UNKNOWN_TIME`](super::UNKNOWN_TIME).
     pub fn is_time_unknown(&self) -> bool {
         self.saved().is_some_and(|saved| saved.is_time_unknown)
+            || self.head.redacted.as_ref().is_some_and(|it| it.time_unknown)
     }
 
     /// If it has rounded numbers: the same epoch with the least and with the greatest usage that they allow.
@@ -89,6 +90,11 @@ impl EpochIndex {
         self.saved().map(Saved::locator)
     }
 
+    /// What the original of a redacted copy was, unless it was a snapshot.
+    fn copy_of(&self) -> Option<&str> {
+        self.head.redacted.as_ref()?.from.as_deref()
+    }
+
     fn saved(&self) -> Option<&Saved> {
         match &self.origin {
             Origin::Archive(epoch) => epoch.saved.as_ref(),
@@ -99,7 +105,9 @@ impl EpochIndex {
     /// Whether the collector was stopped before the end of this epoch, once it is decoded. After a
     /// second signal it does not even write the end.
     pub fn was_interrupted(&self, epoch: &crate::epoch::Epoch) -> bool {
-        !self.is_archive() && epoch.end.as_ref().is_none_or(|end| end.interrupted)
+        !self.is_archive()
+            && self.copy_of().is_none()
+            && epoch.end.as_ref().is_none_or(|end| end.interrupted)
     }
 
     /// The frames of a snapshot, by number; none for an archive.

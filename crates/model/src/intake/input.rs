@@ -23,7 +23,7 @@ pub struct Input {
     /// `sha256:` and the digest of its bytes, or `unknown:` and the reason.
     pub digest: String,
     /// `snapshot`, `archive` (of `nats audit gather`), `bundle` (an archive of other inputs),
-    /// `replies` (saved by hand, or printed by the `nats` tool), `log`, `kubernetes`, `empty` or `foreign`.
+    /// `replies` (saved by hand, or printed by the `nats` tool), `log`, `kubernetes`, `redaction`, `empty` or `foreign`.
     pub kind: &'static str,
     /// How many bytes it has.
     pub bytes: u64,
@@ -49,6 +49,9 @@ pub struct Outcome {
     /// How to get something that can be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub advice: Option<String>,
+    /// Whether it says that its names are replaced by pseudonyms.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub redacted: bool,
 }
 
 /// How much of a file was read.
@@ -70,7 +73,7 @@ pub enum FileState {
 impl Outcome {
     pub(super) fn new(state: FileState, what: impl Into<String>, advice: &str) -> Self {
         let advice = (!advice.is_empty()).then(|| advice.to_owned());
-        Self { state, what: what.into(), advice }
+        Self { state, what: what.into(), advice, redacted: false }
     }
 
     pub(super) fn read(what: impl Into<String>) -> Self {

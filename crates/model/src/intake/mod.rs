@@ -35,19 +35,24 @@ mod source;
 mod tests;
 mod unpacked;
 
+use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use nats_hindsight_snapshot::format::Limits;
 
+use crate::logs::Copier;
 use crate::order::Order as _;
 use crate::platform::Platform;
 
-pub(crate) use archive::GATHERER;
+#[doc(hidden)]
+pub use archive::GATHERER;
 pub use digest::Inputs;
 pub use error::IntakeError;
 pub use index::EpochIndex;
 pub use input::{FileState, Input, Outcome};
+#[doc(hidden)]
+pub use kinds::RedactionNote;
 pub(crate) use lines::StreamCopies;
 pub use lines::{Decode, OnLine, ReadLine};
 pub use origin::EpochReader;
@@ -81,14 +86,32 @@ pub fn open(
     limits: &Limits,
     progress: &Progress<'_>,
 ) -> Result<Intake, IntakeError> {
+    open_copying(sources, limits, None, progress)
+}
+
+/// The same, and gives the lines of logs to a copier.
+#[doc(hidden)]
+pub fn open_copying(
+    sources: &[Source],
+    limits: &Limits,
+    copier: Option<&dyn Copier>,
+    progress: &Progress<'_>,
+) -> Result<Intake, IntakeError> {
+    let how = kinds::Reading { limits, copier };
     let discovered = discover::discover(sources, limits)?;
-    let mut opened = open::open_inputs(discovered, limits, progress).ok_or(IntakeError::Stopped)?;
+    let mut opened = open::open_inputs(discovered, how, progress).ok_or(IntakeError::Stopped)?;
     let platform = Platform::of(std::mem::take(&mut opened.objects)).map(Arc::new);
     for input in &mut opened.inputs {
         input.attached.platform.clone_from(&platform);
     }
-    let inputs = digest::inputs(std::mem::take(&mut opened.inputs));
+    let mut inputs = std::mem::take(&mut opened.inputs);
     let (mut epochs, mut problems) = epochs::assemble(opened, limits);
+    let redacted = epochs.iter().filter(|epoch| epoch.head.redacted.is_some());
+    let redacted: BTreeSet<String> = redacted.filter_map(EpochIndex::input).collect();
+    for input in &mut inputs {
+        input.outcome.redacted |= redacted.contains(&input.path);
+    }
+    let inputs = digest::inputs(inputs);
     for epoch in &mut epochs {
         epoch.platform.clone_from(&platform);
     }

@@ -7,13 +7,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use nats_hindsight_bundle::platform::Objects;
-use nats_hindsight_snapshot::format::{Damage, FrameAt, Limits};
+use nats_hindsight_snapshot::format::{Damage, FrameAt};
 
 use super::attached::Attached;
 use super::budget::OpenBudget;
 use super::digest::{InputDigest, ListedInput};
 use super::input::{Content, FileState, InputSource};
-use super::kinds::{Candidate, Found, is_large_archive};
+use super::kinds::{Candidate, Found, Reading, is_large_archive};
 use super::names::is_litter;
 use super::problem::Problem;
 use super::saved::{self, Piece};
@@ -40,7 +40,7 @@ type Waiting = (Arc<InputSource>, Option<usize>);
 
 /// The inputs while they are opened.
 struct Opening<'a> {
-    limits: &'a Limits,
+    how: Reading<'a>,
     budget: OpenBudget,
     /// Whether the caller asked for no more.
     stopped: &'a AtomicBool,
@@ -54,7 +54,7 @@ struct Opening<'a> {
 /// Opens all inputs, in parallel. There is no result if `progress` asks for no more.
 pub(super) fn open_inputs(
     inputs: Vec<InputSource>,
-    limits: &Limits,
+    how: Reading<'_>,
     progress: &Progress<'_>,
 ) -> Option<Opened> {
     let total = inputs.iter().map(|input| input.size).sum();
@@ -65,7 +65,7 @@ pub(super) fn open_inputs(
         }
     };
     let mut opening = Opening {
-        limits,
+        how,
         budget: OpenBudget::default(),
         stopped: &stopped,
         found: Opened::default(),
@@ -80,7 +80,7 @@ pub(super) fn open_inputs(
         nested = opening.open(nested, depth, &|_| {});
     }
     let Opening { mut found, pieces, .. } = opening;
-    let (epochs, problems) = saved::assemble(pieces, limits);
+    let (epochs, problems) = saved::assemble(pieces, how.limits);
     found.archives.extend(epochs);
     found.problems.extend(problems);
     (!stopped.load(Ordering::Relaxed)).then_some(found)
@@ -117,7 +117,7 @@ impl Opening<'_> {
                 done.set(done.get() + more);
                 advance(more);
             };
-            let found = Candidate::new(input, (self.limits, &self.budget), depth, &scanned).open();
+            let found = Candidate::new(input, (self.how, &self.budget), depth, &scanned).open();
             advance(input.size.saturating_sub(done.get()));
             if depth == 0 && inputs.len() == 1 { found } else { found.and_then(among_others) }
         });

@@ -21,6 +21,8 @@ pub(super) struct Values<'a> {
     pub(super) address: &'a str,
     pub(super) number: &'a str,
     pub(super) duration: &'a str,
+    /// The words of the form that has matched.
+    pub(super) words: &'static str,
 }
 
 impl<'a> Values<'a> {
@@ -64,7 +66,8 @@ impl Pattern {
     }
 
     fn values<'a>(&self, message: &'a str) -> Option<Values<'a>> {
-        let mut values = Values { class: self.form.class, ..Values::default() };
+        let mut values =
+            Values { class: self.form.class, words: self.form.words, ..Values::default() };
         let mut rest = message.get(self.head.len()..)?;
         for (field, words) in &self.fields {
             let length = words.needle().len();

@@ -27,6 +27,7 @@ mod zones;
 
 pub use burst::{About, Burst, Place};
 pub use catalogue::{CATALOGUE, Entry, Kind, Normal};
+pub use fold::{Copier, OnLine, OnPiece, pieces};
 pub(crate) use fold::{Folder, LogFile};
 pub use join::{UNUSED_ZONE, of_systems};
 pub use nats_hindsight_bundle::log::{Link, NO_YEAR};

@@ -102,6 +102,13 @@ impl Platform {
     }
 }
 
+impl Platform {
+    /// All workloads, events and nodes, whether they are joined or not. Only a redacted copy may pass them on.
+    pub fn all(&self) -> (&[Workload], &[Event], &[Node]) {
+        (&self.workloads, &self.events, &self.nodes)
+    }
+}
+
 impl Workload {
     /// `namespace/name`.
     pub fn full_name(&self) -> String {

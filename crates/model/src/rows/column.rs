@@ -195,6 +195,8 @@ pub struct Declared {
     pub absent: Absent,
     /// What its values mean.
     pub role: Role,
+    /// What its texts hold, if it has any.
+    pub holds: super::Holds,
     /// What it is.
     pub doc: &'static str,
     pub(super) since: Option<Since>,
@@ -252,12 +254,13 @@ impl<T, V> fmt::Debug for Column<T, V> {
 }
 
 /// Declares the columns of a table: two lines each. `or Zero` where servers omit a zero, `is Counter`
-/// or `is Setting` where it is no gauge. A field that older servers lack names its first releases:
+/// or `is Setting` where it is no gauge, `holds Address` and so on where its text is no name. A field that older servers lack names its first releases:
 /// `, introduced [(2, 11, 0)]` if the feature came with them, `, reported […]` if only the field did.
 macro_rules! columns {
     ($table:ident: $(
         $(#[doc = $doc:literal])+
         $name:ident: $value:ty = $path:literal $(or $absent:ident)? $(is $role:ident)?
+            $(holds $holds:ident)?
             $(, $since:ident $releases:expr)?;
     )+) => {
         $(
@@ -271,6 +274,7 @@ macro_rules! columns {
                     of: <$value as $crate::rows::Value>::TYPE,
                     absent: columns!(@absent $($absent)?),
                     role: columns!(@role $($role)?),
+                    holds: columns!(@holds $($holds)?),
                     doc: concat!($($doc),+),
                     since: columns!(@since $($since $releases)?),
                 };
@@ -286,6 +290,8 @@ macro_rules! columns {
     (@absent $absent:ident) => { $crate::rows::Absent::$absent };
     (@since) => { None };
     (@since $since:ident $releases:expr) => { Some($crate::rows::Since::$since(&$releases)) };
+    (@holds) => { $crate::rows::Holds::Name };
+    (@holds $holds:ident) => { $crate::rows::Holds::$holds };
     (@role) => { $crate::rows::Role::Gauge };
     (@role $role:ident) => { $crate::rows::Role::$role };
 }

@@ -12,6 +12,8 @@ mod cell;
 mod column;
 mod data;
 mod duration;
+#[doc(hidden)]
+pub mod holds;
 mod labels;
 mod layout;
 mod read;
@@ -33,9 +35,12 @@ pub use cell::{Absent, Cell, Names, Shape, Type, Value};
 pub use column::{Column, Declared, Role, Table, TableKind};
 pub(crate) use data::RowData;
 pub use duration::span;
+pub use holds::Holds;
 pub use labels::Labels;
 pub use layout::Layout;
-pub(crate) use read::{Quota, ReadReply, UNKNOWN_BLOCK};
+#[doc(hidden)]
+pub use read::UNKNOWN_BLOCK;
+pub(crate) use read::{Quota, ReadReply};
 pub(crate) use row::ReplyRows;
 pub use row::{AnyTable, KeptRow, Missing, Row, Scope, entry, field};
 pub use since::Since;

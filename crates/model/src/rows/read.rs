@@ -25,7 +25,7 @@ const MAX_PEERS: usize = 64;
 const TWICE: &str = "a field stands twice";
 
 /// Stands in place of an object that a saved document does not show. Its fields are then unknown, not zero.
-pub(crate) const UNKNOWN_BLOCK: &str = "?";
+pub const UNKNOWN_BLOCK: &str = "?";
 
 /// Bytes of a reply for each slot and for each cell, as they are usual. Lists that grow are copied.
 const PER_SLOT: usize = 16;

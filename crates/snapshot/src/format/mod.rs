@@ -56,6 +56,10 @@ pub const NAME: &str = "nats-hindsight-snapshot";
 /// - `1.1`: line kind `event`, in frames of the endpoint `EVENTS`; field `listened` of `capture`.
 pub const VERSION: &str = "1.1";
 
+/// Version of a redacted snapshot. It adds the field `redacted` of `epoch`, and other snapshots stay readable for
+/// older releases without a warning.
+pub const REDACTED_VERSION: &str = "1.2";
+
 /// Major part of [`VERSION`].
 pub const MAJOR: u32 = 1;
 

@@ -199,7 +199,10 @@ impl<'a> Reply<'a> {
 
     /// Whether connections were requested without their subscriptions.
     pub fn without_subscriptions(&self) -> bool {
-        self.extra.as_ref().is_some_and(|extra| extra.without_subscriptions)
+        self.extra.as_ref().is_some_and(|extra| {
+            extra.without_subscriptions
+                || extra.scrubbed.iter().any(|it| it == crate::lines::NO_SUBSCRIPTIONS)
+        })
     }
 }
 

@@ -168,6 +168,20 @@ impl<W: Write> SnapshotWriter<W> {
     }
 
     /// Encodes a line. If that fails, the epoch is incomplete.
+    /// Ends the copy of another epoch with the totals of that one. If it had lost frames, so has the copy.
+    ///
+    /// # Errors
+    /// If the rest cannot be written.
+    #[doc(hidden)]
+    pub fn finish_copy(mut self, end: EndLine, has_lost_frames: bool) -> Result<W, WriteError> {
+        self.flush_where(|_| true)?;
+        self.epoch.n += u64::from(has_lost_frames);
+        let (frames, replies, captures) = (self.epoch.n, self.replies, self.captures);
+        let text = encode_line("end", &EndLine { frames, replies, captures, ..end })?;
+        self.frame(Endpoint::END, &text)?;
+        Ok(self.sink)
+    }
+
     fn encode<T: Serialize>(
         &mut self,
         kind: &'static str,

@@ -45,6 +45,9 @@ pub struct EpochLine<E = ExpectsLine> {
     /// Connections of the collector, without secrets.
     #[serde(default)]
     pub connections: Vec<ConnectionLine>,
+    /// Present if names are replaced by pseudonyms.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub redacted: Option<super::RedactedLine>,
     /// Servers and services that the collector expected to find.
     #[serde(default)]
     pub expects: E,
@@ -54,6 +57,7 @@ impl<E> EpochLine<E> {
     /// The same header with another value for `expects`.
     pub fn with_expects<O>(self, expects: O) -> EpochLine<O> {
         EpochLine {
+            redacted: self.redacted,
             format: self.format,
             uuid: self.uuid,
             system: self.system,

@@ -9,6 +9,7 @@ mod capture;
 mod cause;
 mod ends;
 mod expects;
+mod redacted;
 mod reply;
 
 use jiff::Timestamp;
@@ -21,6 +22,7 @@ pub use ends::{
     Unparsed,
 };
 pub use expects::{ExpectedServer, ExpectedService, ExpectsLine};
+pub use redacted::{NO_SUBSCRIPTIONS, RedactedLine, Redaction};
 pub use reply::{EventLine, FilterLine, PageLine, ReplyLine};
 
 use crate::Endpoint;

@@ -17,6 +17,7 @@ use nats_hindsight_snapshot::lines::{
 /// A plain header.
 pub(crate) fn header(uuid: &str, start: &str) -> EpochLine {
     EpochLine {
+        redacted: None,
         format: FormatName {
             name: nats_hindsight_snapshot::format::NAME.to_owned(),
             version: nats_hindsight_snapshot::format::VERSION.to_owned(),

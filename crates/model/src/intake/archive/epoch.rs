@@ -132,6 +132,7 @@ impl Assembled {
 impl Recording {
     fn header(self) -> EpochLine {
         EpochLine {
+            redacted: None,
             format: FormatName {
                 name: self.recorder.to_owned(),
                 version: self.recorder.to_owned(),

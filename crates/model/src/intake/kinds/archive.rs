@@ -41,7 +41,7 @@ pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
         let source = file.input.open()?;
         let digest = InputDigest::begin(file.input)?;
         let limits = Limits { max_held: may_hold(file), ..file.limits.clone() };
-        let mut large = log::InArchive::new(file.limits);
+        let mut large = log::InArchive::new(file.logs());
         match Container::open_diverting(source.as_ref(), &limits, &mut large) {
             Ok(Some(container)) => {
                 let found = read(file, container, source.as_ref(), &large.logs);

@@ -11,10 +11,17 @@ use nats_hindsight_snapshot::format::Limits;
 use super::{Candidate, Found};
 use crate::intake::digest::InputDigest;
 use crate::intake::input::{FileState, InputSource, Outcome};
-use crate::logs::{Folder, LogFile};
+use crate::logs::{Copier, Folder, LogFile};
 
 /// A file with more bytes than this is a log if its first 64 KiB have a line of a server, and then holds nothing else.
 pub(super) const SMALL: u64 = 4 << 20;
+
+/// How logs are read.
+#[derive(Clone, Copy)]
+pub(in crate::intake) struct Reading<'a> {
+    pub(in crate::intake) limits: &'a Limits,
+    pub(in crate::intake) copier: Option<&'a dyn Copier>,
+}
 
 /// A log that was read.
 #[derive(Clone, Debug)]
@@ -29,18 +36,24 @@ pub(in crate::intake) struct Folded {
 fn fold(
     head: &[u8],
     source: &mut dyn Read,
-    limits: &Limits,
+    Reading { limits, copier }: Reading<'_>,
     mut on_line: impl FnMut(u64),
 ) -> Option<(Folded, bool)> {
     let order = log::order(head);
     let mut folder = Folder::new(order);
+    let (copy, mut copy_line) = copier.map(Copier::begin).unzip();
     let summary = log::read(source, order, limits.max_text, &mut |line| {
         if folder.add(line) {
             on_line(line.number);
+            if let Some(copy_line) = &mut copy_line {
+                copy_line(line);
+            }
         }
     });
     let failure = summary.failure.map(|error| error.to_string());
-    Some((Folded { file: Arc::new(folder.finish()?), failure }, summary.is_export))
+    let mut file = folder.finish()?;
+    file.copy = copy;
+    Some((Folded { file: Arc::new(file), failure }, summary.is_export))
 }
 
 /// Whether the start of a file has a line that certainly is from a server.
@@ -54,9 +67,9 @@ pub(super) fn is_log(head: &[u8]) -> bool {
     is_log
 }
 
-pub(super) fn stream(head: &[u8], source: &mut dyn Read, limits: &Limits) -> Option<Folded> {
+pub(super) fn stream(head: &[u8], source: &mut dyn Read, how: Reading<'_>) -> Option<Folded> {
     let text = encoding::decode(head).text;
-    Some(fold(text.as_bytes(), &mut log::decoded(head, source), limits, |_| {})?.0)
+    Some(fold(text.as_bytes(), &mut log::decoded(head, source), how, |_| {})?.0)
 }
 
 /// Opens a large file that is a log.
@@ -70,7 +83,7 @@ pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
     }
     let (digest, source) = (InputDigest::begin(file.input)?, file.input.open()?);
     let mut source = Advancing { source: whole(source.as_ref()), advance: file.advance };
-    let folded = stream(&head, &mut source, file.limits);
+    let folded = stream(&head, &mut source, file.logs());
     Ok(folded.map(|folded| Found { digest: Some(digest), ..folded.found(file.input) }))
 }
 
@@ -86,7 +99,7 @@ impl<R: Read> Read for Advancing<'_, R> {
 }
 
 /// Folds the lines of a server in a text. Returns the rest of the text, with its lines in their places.
-pub(super) fn in_text(bytes: &[u8], limits: &Limits) -> Option<(Folded, String)> {
+pub(super) fn in_text(bytes: &[u8], how: Reading<'_>) -> Option<(Folded, String)> {
     let mut text = encoding::decode(bytes).text;
     if !log::may_hold_lines(text.as_bytes()) {
         return None;
@@ -96,7 +109,7 @@ pub(super) fn in_text(bytes: &[u8], limits: &Limits) -> Option<(Folded, String)>
     }
     let (mut taken, bytes) = (Vec::new(), text.as_bytes());
     let head = &bytes[..bytes.len().min(MAX_LINE)];
-    let (folded, is_export) = fold(head, &mut &*bytes, limits, |line| taken.push(line))?;
+    let (folded, is_export) = fold(head, &mut &*bytes, how, |line| taken.push(line))?;
     let kept = |(line, number)| if taken.binary_search(&number).is_ok() { "\n" } else { line };
     let rest = if is_export {
         String::new()
@@ -108,14 +121,14 @@ pub(super) fn in_text(bytes: &[u8], limits: &Limits) -> Option<(Folded, String)>
 
 /// Folds the large logs in an archive while it is unpacked, so that they are never held.
 pub(super) struct InArchive<'a> {
-    limits: &'a Limits,
+    how: Reading<'a>,
     /// By the offset of their entries.
     pub(super) logs: Vec<(u64, Folded)>,
 }
 
 impl<'a> InArchive<'a> {
-    pub(super) const fn new(limits: &'a Limits) -> Self {
-        Self { limits, logs: Vec::new() }
+    pub(super) const fn new(how: Reading<'a>) -> Self {
+        Self { how, logs: Vec::new() }
     }
 }
 
@@ -129,7 +142,7 @@ impl Diversion for InArchive<'_> {
     }
 
     fn take(&mut self, offset: u64, head: &[u8], whole: &mut dyn Read) {
-        self.logs.extend(stream(head, whole, self.limits).map(|folded| (offset, folded)));
+        self.logs.extend(stream(head, whole, self.how).map(|folded| (offset, folded)));
     }
 }
 

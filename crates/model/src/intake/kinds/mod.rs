@@ -4,6 +4,7 @@
 mod archive;
 mod log;
 mod platform;
+mod redaction;
 mod snapshot;
 mod text;
 
@@ -23,10 +24,11 @@ use super::problem::Problem;
 use super::saved::Piece;
 use super::snapshot::Scanned;
 
-use crate::logs::LogFile;
+use crate::logs::{Copier, LogFile};
 
 pub(super) use archive::is_large as is_large_archive;
-pub(super) use log::Folded;
+pub(super) use log::{Folded, Reading};
+pub use redaction::RedactionNote;
 
 /// Bytes at the start of a file that decide which rows are tried.
 const HEAD: u64 = 512;
@@ -65,6 +67,7 @@ static KINDS: &[Kind] = &[
     kind(|it| it.starts_with(b"\x04\x22\x4d\x18"), Open::Unsupported("LZ4 data", UNPACK)),
     kind(|it| it.starts_with(b"MSCF\0\0\0\0"), Open::Unsupported("a CAB archive", UNPACK)),
     kind(is_encrypted, Open::Unsupported("encrypted data", "decrypt it and pass the result")),
+    kind(redaction::begins, Open::With(redaction::open)),
     kind(encoding::is_text, Open::With(platform::open)),
     kind(encoding::is_text, Open::With(log::open)),
     kind(|_| true, Open::With(snapshot::open)),
@@ -100,6 +103,7 @@ fn is_image(head: &[u8]) -> bool {
 pub(super) struct Candidate<'a> {
     input: &'a Arc<InputSource>,
     limits: &'a Limits,
+    copier: Option<&'a dyn Copier>,
     budget: &'a OpenBudget,
     /// How many archives it is inside.
     depth: usize,
@@ -154,11 +158,15 @@ impl Found {
 impl<'a> Candidate<'a> {
     pub(super) fn new(
         input: &'a Arc<InputSource>,
-        (limits, budget): (&'a Limits, &'a OpenBudget),
+        (Reading { limits, copier }, budget): (Reading<'a>, &'a OpenBudget),
         depth: usize,
         advance: &'a dyn Fn(u64),
     ) -> Self {
-        Self { input, limits, budget, depth, advance, digest: OnceCell::new() }
+        Self { input, limits, copier, budget, depth, advance, digest: OnceCell::new() }
+    }
+
+    const fn logs(&self) -> Reading<'a> {
+        Reading { limits: self.limits, copier: self.copier }
     }
 
     /// Finds out what the input is, and opens it.

@@ -70,7 +70,7 @@ fn logs_in(file: &Candidate<'_>, input: &InputSource) -> io::Result<Vec<InputSou
             let mut all = io::repeat(b'\n').take(section.before).chain(head.as_slice()).chain(text);
             let name = format!("{}, entry {}.log", input.name, section.pod);
             logs.extend(
-                log::stream(&head, &mut all, file.limits)
+                log::stream(&head, &mut all, file.logs())
                     .map(|folded| InputSource::folded(name, folded)),
             );
         }

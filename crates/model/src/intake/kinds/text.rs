@@ -28,7 +28,7 @@ pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
 }
 
 fn of_nats(file: &Candidate<'_>, bytes: &[u8]) -> Found {
-    let Some((log, rest)) = log::in_text(bytes, file.limits) else { return documents(file, bytes) };
+    let Some((log, rest)) = log::in_text(bytes, file.logs()) else { return documents(file, bytes) };
     let (log, rest) = (log.found(file.input), documents(file, rest.as_bytes()));
     // Prose around the lines needs no mention, but a key or a configuration does.
     if rest.outcome.what == NOTHING || rest.outcome.what == outcome_of(Other::Json).what {
@@ -46,6 +46,7 @@ fn both(first: Found, rest: Found) -> Found {
     let outcome = Outcome {
         state: if is_whole { FileState::Read } else { FileState::PartlyRead },
         what: format!("{}; {}", first.outcome.what, rest.outcome.what),
+        redacted: false,
         advice: rest.outcome.advice.filter(|advice| is_lost || advice != ASK),
     };
     let problems =

@@ -2,7 +2,7 @@
 
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::line::minor;
-use nats_hindsight_snapshot::format::{Line, MAJOR, MINOR, NAME, VERSION};
+use nats_hindsight_snapshot::format::{Line, MAJOR, NAME, REDACTED_VERSION, VERSION};
 use nats_hindsight_snapshot::lines::{
     AskedLine, CollectorLine, EndLine, EpochLine, ExpectsLine, FormatName, FrameLine, RunLine,
 };
@@ -93,7 +93,7 @@ pub(super) fn gaps(
         ("epoch_cut", text.to_owned())
     });
     let missing = missing_frames(frames).map(|text| ("frames_missing", text));
-    let newer = (minor(version) > MINOR).then(|| {
+    let newer = (minor(version) > minor(REDACTED_VERSION)).then(|| {
         let text = format!(
             "written in format {version}, but this version knows {VERSION}; what it does not know \
              is ignored"
@@ -132,6 +132,7 @@ fn missing_frames(frames: &[FrameRef]) -> Option<String> {
 /// A header with the little that every frame repeats of it.
 pub(super) fn header_of_frame(first: &FrameLine) -> EpochLine {
     EpochLine {
+        redacted: None,
         format: FormatName { name: NAME.to_owned(), version: VERSION.to_owned() },
         uuid: first.epoch.clone(),
         system: first.system.clone(),

@@ -6,11 +6,13 @@
 //! | `fragment` | holds the lines of one process as far as they follow each other |
 //! | `said` | finds out what a line says |
 //! | `bursts` | adds it to its burst |
+//! | `pieces` | takes it apart for a redacted copy |
 //!
 //! A file with the newest line first is folded as it comes, and its bursts are turned round at the end.
 
 mod bursts;
 mod fragment;
+mod pieces;
 mod said;
 mod strand;
 
@@ -21,6 +23,7 @@ use nats_hindsight_snapshot::json::utf8;
 use smol_str::{SmolStr, format_smolstr};
 
 pub(super) use fragment::Fragment;
+pub use pieces::{Copier, OnLine, OnPiece, pieces};
 
 use super::catalogue::Kind;
 use super::mask;
@@ -50,6 +53,8 @@ pub(crate) struct LogFile {
     pub(crate) others: u64,
     /// Whether a limit made it merge what is apart.
     pub(crate) is_thinned: bool,
+    /// The number of its copy, if a [`Copier`] made one.
+    pub(crate) copy: Option<usize>,
 }
 
 impl LogFile {

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use nats_hindsight_snapshot::Digest;
 use smol_str::{SmolStr, format_smolstr};
 
 use super::anchors::Anchors;
@@ -122,14 +121,6 @@ pub(super) fn unique<'a>(
     map
 }
 
-/// The name of a server in its Raft groups.
-fn raft_node(name: &str) -> SmolStr {
-    const DIGITS: &[u8; 62] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-    let hex = Digest::of(name.as_bytes());
-    let bytes = (0..8).filter_map(|at| usize::from_str_radix(&hex[2 * at..2 * at + 2], 16).ok());
-    bytes.map(|byte| char::from(DIGITS[byte % 62])).collect()
-}
-
 impl Known {
     fn of(parts: &[Part], seats: &BTreeSet<Seat>) -> Self {
         // Other logs name their peers and their leaders.
@@ -145,7 +136,9 @@ impl Known {
         let labelled =
             parts.iter().filter(|part| part.named_by == NamedBy::Banner && !part.label.is_empty());
         Self {
-            nodes: unique(seats.iter().chain(&peers).map(|seat| (raft_node(&seat.name), seat))),
+            nodes: unique(
+                seats.iter().chain(&peers).map(|seat| (crate::names::peer_id(&seat.name), seat)),
+            ),
             names: unique(seats.iter().map(|seat| (seat.name.clone(), seat))),
             labels: unique(labelled.map(|part| (part.label.clone(), &part.seat))),
         }
@@ -262,13 +255,5 @@ fn adopt_twins(parts: &mut [Part]) {
         if let Some(named) = adopted.get(&part.strand) {
             (part.named_by, part.seat) = named.clone();
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn a_raft_node_is_a_digest_of_the_name() {
-        assert_eq!(super::raft_node("a1"), "xXtnewpY");
     }
 }

@@ -91,7 +91,7 @@ pub mod detail {
         /// Most bytes in memory for tier R5, counting one replica of each stream; -1 for no limit.
         R5_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.mem_storage" is Setting;
         /// Its JWT; empty outside of operator mode.
-        JWT: SmolStr = "account_detail.jwt" or Zero;
+        JWT: SmolStr = "account_detail.jwt" or Zero holds Jwt;
         /// The users that its JWT revokes.
         REVOCATIONS: Names = "account_detail.decoded_jwt.nats.revocations" or Zero;
         /// Subscriptions that the server knows, including those on other servers of its cluster.
@@ -121,7 +121,7 @@ pub mod import {
         /// Subject in this account.
         LOCAL_SUBJECT: SmolStr = "local_subject" or Zero;
         /// `stream` or `service`.
-        KIND: SmolStr = "type";
+        KIND: SmolStr = "type" holds Message;
         /// Whether it ended later.
         INVALID: bool = "invalid" or Zero;
     }
@@ -135,7 +135,7 @@ pub mod export {
         /// Subject.
         SUBJECT: SmolStr = "subject";
         /// `stream` or `service`.
-        KIND: SmolStr = "type";
+        KIND: SmolStr = "type" holds Message;
         /// Whether an import needs a token.
         TOKEN_REQUIRED: bool = "token_req" or Zero;
         /// The accounts that may import it; empty for all.
@@ -153,9 +153,9 @@ pub mod declared {
         /// The other account.
         ACCOUNT: SmolStr = "account" or Zero;
         /// `stream` or `service`.
-        KIND: SmolStr = "type" or Zero;
+        KIND: SmolStr = "type" or Zero holds Message;
         /// The JWT that allows it; empty if it needs none.
-        TOKEN: SmolStr = "token" or Zero;
+        TOKEN: SmolStr = "token" or Zero holds Jwt;
     }
 }
 

@@ -58,11 +58,11 @@ pub mod open {
         /// Id of the connection on its server.
         ID: u64 = "cid";
         /// `Client`, or what else it is.
-        KIND: SmolStr = "kind" or Zero, reported [(2, 4, 0)];
+        KIND: SmolStr = "kind" or Zero holds Message, reported [(2, 4, 0)];
         /// How it speaks: `nats`, `websocket` or `mqtt`.
-        PROTOCOL: SmolStr = "type" or Zero, reported [(2, 4, 0)];
+        PROTOCOL: SmolStr = "type" or Zero holds Message, reported [(2, 4, 0)];
         /// Address.
-        IP: SmolStr = "ip";
+        IP: SmolStr = "ip" holds Address;
         /// When it connected.
         START: Timestamp = "start";
         /// Round trip, which takes the login in until it is measured for the first time; 0 if it never was.
@@ -78,13 +78,13 @@ pub mod open {
         /// Name that the client gives itself.
         NAME: SmolStr = "name" or Zero;
         /// Language of the client library.
-        LANG: SmolStr = "lang" or Zero;
+        LANG: SmolStr = "lang" or Zero holds Message;
         /// Account, if it was asked for. An archive has it in another reply, where exports and own checks find it.
         ACCOUNT: SmolStr = "account" or Zero, reported [(2, 1, 2)];
         /// User, if it was asked for. The collector hides those that a configuration names.
-        USER: SmolStr = "authorized_user" or Zero;
+        USER: SmolStr = "authorized_user" or Zero holds User;
         /// JWT of the user. Servers hide those of bearer tokens since 2.11.17, 2.12.8 and 2.14.0.
-        JWT: SmolStr = "jwt" or Zero, reported [(2, 2, 0)];
+        JWT: SmolStr = "jwt" or Zero holds Jwt, reported [(2, 2, 0)];
         /// Port of the client.
         PORT: u64 = "port";
         /// Messages that it has published.
@@ -102,27 +102,27 @@ pub mod closed {
         /// Id of the connection on its server.
         ID: u64 = "cid";
         /// `Client`, or what else it was.
-        KIND: SmolStr = "kind" or Zero, reported [(2, 4, 0)];
+        KIND: SmolStr = "kind" or Zero holds Message, reported [(2, 4, 0)];
         /// Address.
-        IP: SmolStr = "ip";
+        IP: SmolStr = "ip" holds Address;
         /// When it connected.
         START: Timestamp = "start";
         /// When it ended.
         STOP: Timestamp = "stop";
         /// Why it ended.
-        REASON: SmolStr = "reason" or Zero;
+        REASON: SmolStr = "reason" or Zero holds Message;
         /// Bytes that waited to be sent to it.
         PENDING: u64 = "pending_bytes" or Zero;
         /// Name that the client gave itself.
         NAME: SmolStr = "name" or Zero;
         /// Language of the client library.
-        LANG: SmolStr = "lang" or Zero;
+        LANG: SmolStr = "lang" or Zero holds Message;
         /// Account, if it was asked for and the login succeeded.
         ACCOUNT: SmolStr = "account" or Zero, reported [(2, 1, 2)];
         /// How it spoke: `nats`, `websocket` or `mqtt`.
-        PROTOCOL: SmolStr = "type" or Zero, reported [(2, 4, 0)];
+        PROTOCOL: SmolStr = "type" or Zero holds Message, reported [(2, 4, 0)];
         /// User, if it was asked for. The collector hides those that a configuration names.
-        USER: SmolStr = "authorized_user" or Zero;
+        USER: SmolStr = "authorized_user" or Zero holds User;
         /// Port of the client.
         PORT: u64 = "port";
     }

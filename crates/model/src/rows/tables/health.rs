@@ -13,9 +13,9 @@ types! {
 
 columns! { Health:
     /// `ok`, `error` or `unavailable`. Errors are everyday life: look at what they are.
-    STATUS: SmolStr = "status";
+    STATUS: SmolStr = "status" holds Message;
     /// The first error, where a server does not list them.
-    ERROR: SmolStr = "error" or Zero;
+    ERROR: SmolStr = "error" or Zero holds Message;
 }
 
 /// Columns of [`HealthError`].
@@ -24,7 +24,7 @@ pub mod error {
 
     columns! { HealthError:
         /// What it is about: `CONNECTION`, `JETSTREAM`, `ACCOUNT`, `STREAM` or `CONSUMER`.
-        KIND: SmolStr = "type";
+        KIND: SmolStr = "type" holds Message;
         /// Account.
         ACCOUNT: SmolStr = "account" or Zero;
         /// Stream.
@@ -32,6 +32,6 @@ pub mod error {
         /// Consumer.
         CONSUMER: SmolStr = "consumer" or Zero;
         /// The server's sentence.
-        TEXT: SmolStr = "error";
+        TEXT: SmolStr = "error" holds Message;
     }
 }

@@ -52,7 +52,7 @@ pub mod route {
         /// Bytes that wait to be sent.
         PENDING: u64 = "pending_size";
         /// Address of the other server.
-        IP: SmolStr = "ip";
+        IP: SmolStr = "ip" holds Address;
         /// Its port, which is that of its cluster if this server made the connection.
         PORT: u64 = "port";
         /// When the route was connected.
@@ -98,7 +98,7 @@ pub mod interest {
         /// Name, or id in operator mode.
         NAME: SmolStr = "name";
         /// Which messages are sent: `Interest-Only` those with a subscriber, `Optimistic` all until they are refused.
-        MODE: SmolStr = "interest_mode";
+        MODE: SmolStr = "interest_mode" holds Message;
     }
 }
 
@@ -124,12 +124,12 @@ pub mod leaf {
         /// Account that it serves.
         ACCOUNT: SmolStr = "account" or Zero;
         /// Address of the other end.
-        IP: SmolStr = "ip";
+        IP: SmolStr = "ip" holds Address;
         /// Round trip; 0 if it was not measured yet.
         RTT: Duration = "rtt";
         /// Subscriptions of the other end.
         SUBSCRIPTIONS: u64 = "subscriptions";
         /// Compression in effect.
-        COMPRESSION: SmolStr = "compression" or Zero;
+        COMPRESSION: SmolStr = "compression" or Zero holds Message;
     }
 }

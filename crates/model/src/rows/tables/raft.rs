@@ -43,9 +43,9 @@ pub mod group {
         /// Since when this server leads it; only the leader tells it.
         LEADER_SINCE: Timestamp = "leader_since", reported [(2, 11, 9)];
         /// Role of this server: `LEADER`, `FOLLOWER`, `CANDIDATE` or `CLOSED`.
-        STATE: SmolStr = "state";
+        STATE: SmolStr = "state" holds Message;
         /// Id of the leader that this server knows; empty for none.
-        LEADER: SmolStr = "leader" or Zero;
+        LEADER: SmolStr = "leader" or Zero holds Peer;
         /// The last entry that a quorum has stored.
         COMMITTED: u64 = "committed";
         /// The last entry that this server has applied.
@@ -73,7 +73,7 @@ pub mod peer {
 
     columns! { RaftPeer:
         /// Id, which is made from the name.
-        ID: SmolStr = "";
+        ID: SmolStr = "" holds Peer;
         /// Name of its server.
         MEMBER: SmolStr = "name";
     }

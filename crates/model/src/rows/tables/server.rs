@@ -76,11 +76,11 @@ columns! { Server:
     /// Whether clients need a certificate.
     TLS_VERIFY: bool = "tls_verify" or Zero is Setting;
     /// Address on which clients are accepted.
-    HOST: SmolStr = "host" is Setting;
+    HOST: SmolStr = "host" is Setting holds Address;
     /// The user as whom MQTT clients without a login are let in.
-    MQTT_NO_AUTH_USER: SmolStr = "mqtt.no_auth_user" or Zero is Setting, reported [(2, 8, 0)];
+    MQTT_NO_AUTH_USER: SmolStr = "mqtt.no_auth_user" or Zero is Setting holds User, reported [(2, 8, 0)];
     /// The user as whom websocket clients without a login are let in.
-    WEBSOCKET_NO_AUTH_USER: SmolStr = "websocket.no_auth_user" or Zero is Setting,
+    WEBSOCKET_NO_AUTH_USER: SmolStr = "websocket.no_auth_user" or Zero is Setting holds User,
         reported [(2, 8, 0)];
     /// When the configuration was loaded.
     CONFIG_LOADED: Timestamp = "config_load_time";
@@ -147,9 +147,9 @@ columns! { Server:
     /// Whether leaf connections have to use TLS.
     TLS_LEAF: bool = "leaf.tls_required" or Zero is Setting, reported [(2, 2, 0)];
     /// Its version.
-    VERSION: SmolStr = "version";
+    VERSION: SmolStr = "version" holds Version;
     /// The release of Go that built it.
-    GO: SmolStr = "go";
+    GO: SmolStr = "go" holds Version;
     /// Most bytes of one message.
     MAX_PAYLOAD: u64 = "max_payload";
     /// Monitoring port; 0 for none.

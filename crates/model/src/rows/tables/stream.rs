@@ -52,7 +52,7 @@ pub mod source {
         /// Nanoseconds since its last word, which comes every second; -1 for never.
         ACTIVE: i64 = "active";
         /// Why it cannot be reached.
-        ERROR: SmolStr = "error.description" or Zero;
+        ERROR: SmolStr = "error.description" or Zero holds Message;
         /// The subject that is taken from it; empty for all.
         FILTER: SmolStr = "filter_subject" or Zero;
         /// Whether only some subjects are taken, or renamed.
@@ -98,15 +98,15 @@ columns! { Stream:
     /// Nanoseconds since a mirror had the last word of its origin, which comes every second; -1 for never.
     MIRROR_ACTIVE: i64 = "mirror.active", reported [(2, 7, 1)];
     /// Why a mirror cannot reach its origin.
-    MIRROR_ERROR: SmolStr = "mirror.error.description" or Zero, reported [(2, 7, 1)];
+    MIRROR_ERROR: SmolStr = "mirror.error.description" or Zero holds Message, reported [(2, 7, 1)];
     /// Subjects that it stores.
     SUBJECTS: Names = "config.subjects" or Zero is Setting;
     /// When messages are deleted: `limits`, `interest` or `workqueue`.
-    RETENTION: SmolStr = "config.retention" is Setting;
+    RETENTION: SmolStr = "config.retention" is Setting holds Message;
     /// Where messages are kept: `file` or `memory`.
-    STORAGE: SmolStr = "config.storage" is Setting;
+    STORAGE: SmolStr = "config.storage" is Setting holds Message;
     /// What happens at a limit: `old` deletes messages, `new` refuses them.
-    DISCARD: SmolStr = "config.discard" is Setting;
+    DISCARD: SmolStr = "config.discard" is Setting holds Message;
     /// How many replicas it should have.
     REPLICAS: u64 = "config.num_replicas" is Setting;
     /// Most consumers; -1 for no limit.
@@ -138,7 +138,7 @@ columns! { Stream:
     /// Tags that its servers must have.
     TAGS: Names = "config.placement.tags" or Zero is Setting;
     /// Compression: `none` or `s2`.
-    COMPRESSION: SmolStr = "config.compression" or Zero is Setting;
+    COMPRESSION: SmolStr = "config.compression" or Zero is Setting holds Message;
     /// Whether nothing can be changed any more.
     SEALED: bool = "config.sealed" or Zero is Setting;
     /// Whether publishers get no answer.
@@ -156,7 +156,7 @@ columns! { Stream:
     /// Whether a message may say how long it is kept.
     ALLOW_MSG_TTL: bool = "config.allow_msg_ttl" or Zero is Setting, introduced [(2, 11, 0)];
     /// Text for people.
-    DESCRIPTION: SmolStr = "config.description" or Zero is Setting;
+    DESCRIPTION: SmolStr = "config.description" or Zero is Setting holds Prose;
     /// The subject to which stored messages are published again.
     REPUBLISH: SmolStr = "config.republish.dest" or Zero is Setting;
     /// The subject under which messages are stored.
@@ -177,7 +177,7 @@ columns! { Stream:
     /// Whether messages can be sent in batches.
     ALLOW_BATCHED: bool = "config.allow_batched" or Zero is Setting, introduced [(2, 14, 0)];
     /// Whether messages are written to disk at once.
-    PERSIST_MODE: SmolStr = "config.persist_mode" or Zero is Setting, introduced [(2, 12, 0)];
+    PERSIST_MODE: SmolStr = "config.persist_mode" or Zero is Setting holds Message, introduced [(2, 12, 0)];
     /// Whether messages can be stored later.
     ALLOW_SCHEDULES: bool = "config.allow_msg_schedules" or Zero is Setting,
         introduced [(2, 12, 0)];
@@ -237,9 +237,9 @@ pub mod consumer {
         /// Most bits per second; 0 for no limit.
         RATE_LIMIT: u64 = "config.rate_limit_bps" or Zero is Setting;
         /// How fast it delivers old messages: `instant`, or `original` for as they came.
-        REPLAY: SmolStr = "config.replay_policy" is Setting;
+        REPLAY: SmolStr = "config.replay_policy" is Setting holds Message;
         /// Which clients come first: `overflow`, `pinned_client` or `prioritized`.
-        PRIORITY: SmolStr = "config.priority_policy" or Zero is Setting, introduced [(2, 11, 0)];
+        PRIORITY: SmolStr = "config.priority_policy" or Zero is Setting holds Message, introduced [(2, 11, 0)];
         /// Texts that its owner attached.
         METADATA: Labels = "config.metadata" or Zero is Setting;
         /// Sequence of the stream up to which all messages are acknowledged.
@@ -249,7 +249,7 @@ pub mod consumer {
         /// The subject to which it pushes; empty for a pull consumer.
         DELIVER_SUBJECT: SmolStr = "config.deliver_subject" or Zero is Setting;
         /// What clients acknowledge: `explicit`, `all` or `none`.
-        ACK_POLICY: SmolStr = "config.ack_policy" is Setting;
+        ACK_POLICY: SmolStr = "config.ack_policy" is Setting holds Message;
         /// Nanoseconds after which an unacknowledged message is redelivered.
         ACK_WAIT: u64 = "config.ack_wait" or Zero is Setting;
         /// Most deliveries of one message; 0 and -1 for no limit.

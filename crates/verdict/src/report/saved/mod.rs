@@ -80,8 +80,10 @@ pub(super) fn outcome<'de, D: Deserializer<'de>>(from: D) -> Result<Outcome, D::
         #[serde(default)]
         what: String,
         advice: Option<String>,
+        #[serde(default)]
+        redacted: bool,
     }
-    let Fields { state, what, advice } = Fields::deserialize(from)?;
+    let Fields { state, what, advice, redacted } = Fields::deserialize(from)?;
     let state = match state.as_deref() {
         None | Some("read") => FileState::Read,
         Some("ignored") => FileState::Ignored,
@@ -89,7 +91,7 @@ pub(super) fn outcome<'de, D: Deserializer<'de>>(from: D) -> Result<Outcome, D::
         // A state of a later version must not pass for a whole file.
         Some(_) => FileState::PartlyRead,
     };
-    Ok(Outcome { state, what, advice })
+    Ok(Outcome { state, what, advice, redacted })
 }
 
 /// The derived implementation would refuse a piece with a further field.

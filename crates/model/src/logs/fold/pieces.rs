@@ -1,0 +1,113 @@
+//! Takes a known line apart into its fixed words and its values, for a redacted copy.
+
+use nats_hindsight_bundle::log::{Connection, Line, Link, Message, Scope};
+
+use super::said::Said;
+use crate::logs::catalogue::Kind;
+use crate::logs::mask;
+use crate::rows::Holds;
+
+/// Gets each part of a message with what it holds; `None` for words of the catalogue and for counts.
+pub type OnPiece<'a> = dyn FnMut(Option<Holds>, &str) + 'a;
+
+/// Gets the lines of one log.
+pub type OnLine<'a> = dyn FnMut(&Line<'_>) + 'a;
+
+/// Gets the lines of each log while it is read. A text that turns out to be no log may be begun, too.
+pub trait Copier: Sync {
+    /// Begins a copy, and returns it with a number for [`Intake::copied_logs`](crate::intake::Intake::copied_logs).
+    fn begin(&self) -> (usize, Box<OnLine<'_>>);
+}
+
+/// Gives the parts of a line to `each`. Returns `false`, and gives nothing, if the line is of no known kind.
+pub fn pieces(line: &Line<'_>, each: &mut OnPiece<'_>) -> bool {
+    let text = String::from_utf8_lossy(line.message);
+    let text = mask::masked(&text);
+    let message = text.trim_ascii();
+    let said = Said::of(line, message);
+    let Some(kind) = said.kind() else { return false };
+    scope(message, each);
+    let mut parts = said.values.words.split('{');
+    let head = parts.next().unwrap_or_default();
+    each(None, head);
+    let mut rest = said.text.get(head.len()..).unwrap_or_default();
+    for (field, words) in parts.filter_map(|part| part.split_once('}')) {
+        let end = if words.is_empty() { None } else { rest.find(words) };
+        let (value, behind) = rest.split_at(end.unwrap_or(rest.len()));
+        let (start, inner) = (value.len() - value.trim_ascii_start().len(), value.trim_ascii());
+        each(None, &value[..start]);
+        each(holds(field, kind, said.values.class), inner);
+        each(None, &value[start + inner.len()..]);
+        each(None, words);
+        rest = behind.get(words.len()..).unwrap_or_default();
+    }
+    // The value of an option may be a password.
+    each(Some(Holds::Message), if kind == Kind::OptionReloaded { "[REDACTED]" } else { rest });
+    true
+}
+
+fn holds(field: &str, kind: Kind, class: &str) -> Option<Holds> {
+    Some(match (field, kind, class) {
+        // The matcher has checked that it has only digits.
+        ("number", ..) => return None,
+        ("peer" | "address", ..) => Holds::Address,
+        ("name", Kind::Banner, "version") => Holds::Version,
+        ("name", Kind::Banner, "node") => Holds::Peer,
+        ("name", Kind::AuthFailed | Kind::Permission, _) => Holds::User,
+        ("name", Kind::OptionReloaded, _) | ("name", Kind::JsLimits, "memory" | "storage") => {
+            Holds::Message
+        }
+        ("name" | "account" | "stream" | "consumer", ..) => Holds::Name,
+        _ => Holds::Message,
+    })
+}
+
+/// The connection, Raft group or file store that a message begins with.
+fn scope(message: &str, each: &mut OnPiece<'_>) {
+    let mut value = |before: &str, holds: Holds, value: &[u8], after: &str| {
+        each(None, before);
+        each(Some(holds), &String::from_utf8_lossy(value));
+        each(None, after);
+    };
+    match Message::of(message.as_bytes()).scope {
+        Scope::Server => {}
+        Scope::Raft { node, group } => {
+            value("RAFT [", Holds::Peer, node, " - ");
+            value("", Holds::Name, group, "] ");
+        }
+        Scope::Store { stream } => value("Filestore [", Holds::Name, stream, "] "),
+        Scope::Connection(Connection { link, address, id, client, login }) => {
+            let kind = match link {
+                Link::None => return each(None, "SYSTEM - "),
+                Link::Client => "cid",
+                Link::Route => "rid",
+                Link::Gateway => "gid",
+                Link::Leaf => "lid",
+            };
+            value("", Holds::Address, address, &format!(" - {kind}:{id} - "));
+            let of_client = [(b':', Holds::Version), (b':', Holds::Message)];
+            quoted(client, &of_client, Holds::Name, each);
+            quoted(login, &[(b'/', Holds::Name), (b':', Holds::Message)], Holds::User, each);
+        }
+    }
+}
+
+/// `"v1.37.0:go:worker" - ` or `"APP/user:orders" - `: values that each end with a sign, and a last one.
+fn quoted(mut text: &[u8], first: &[(u8, Holds)], last: Holds, each: &mut OnPiece<'_>) {
+    if text.is_empty() {
+        return;
+    }
+    each(None, "\"");
+    let mut holds = last;
+    for (number, (sign, own)) in first.iter().enumerate() {
+        let Some(end) = memchr::memchr(*sign, text) else {
+            holds = if number > 0 { *own } else { last };
+            break;
+        };
+        each(Some(*own), &String::from_utf8_lossy(&text[..end]));
+        each(None, char::from(*sign).encode_utf8(&mut [0; 4]));
+        text = &text[end + 1..];
+    }
+    each(Some(holds), &String::from_utf8_lossy(text));
+    each(None, "\" - ");
+}

@@ -1,0 +1,202 @@
+//! Writes the redacted copy of everything that some sources hold.
+
+use std::fs::File;
+use std::io::{self, BufWriter, Write as _};
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
+
+use nats_hindsight_files::NewFolder;
+use nats_hindsight_model::intake::{
+    self, FileState, Input, Intake, IntakeError, Progress, REPORTED_TROUBLE, RedactionNote, Source,
+};
+use nats_hindsight_model::rows::Holds;
+use nats_hindsight_snapshot::format::Limits;
+use rayon::prelude::*;
+
+use crate::key::Key;
+use crate::logs::Logs;
+use crate::map::Map;
+use crate::redactor::{KINDS, Redactor};
+use crate::verify::Originals;
+
+/// Why there is no copy.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum CopyError {
+    /// The sources cannot be opened.
+    #[error(transparent)]
+    Intake(#[from] IntakeError),
+    /// The sources hold nothing that can be read.
+    #[error("found nothing to redact; `hindsight inspect` says what each file is")]
+    Nothing,
+    /// The copy cannot be written.
+    #[error(transparent)]
+    Write(#[from] io::Error),
+    /// The final comparison found an original in the copy.
+    #[error("the copy would contain `{0}`, so nothing was written; this is a defect of hindsight")]
+    Leak(String),
+    /// Two names would have the same pseudonym.
+    #[error("two names would have the same pseudonym, so nothing was written; use another key")]
+    Collision,
+}
+
+/// A verified copy that is not in its place yet. Dropping it removes it.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Copied {
+    /// Its files. They appear when this is committed.
+    pub folder: NewFolder,
+    /// What its pseudonyms stand for.
+    pub map: Map,
+    /// What was done.
+    pub summary: Summary,
+}
+
+/// What was replaced, kept and dropped.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Summary {
+    /// Epochs in the copy.
+    pub epochs: usize,
+    /// Server logs in the copy.
+    pub logs: usize,
+    /// Whether it has Kubernetes objects.
+    pub has_objects: bool,
+    /// The number of distinct values of each kind that were replaced.
+    pub replaced: Vec<(&'static str, usize)>,
+    /// Fields of replies that no column declares.
+    pub dropped_fields: u64,
+    /// Events that no check reads.
+    pub dropped_events: u64,
+    /// Lines of logs that are of no known kind.
+    pub dropped_lines: u64,
+    /// The files that are left out, whole or in part: the path of each, and why.
+    pub left_out: Vec<(String, String)>,
+    /// The originals that the copy was searched for.
+    pub compared: usize,
+}
+
+/// Prepares a copy of the sources in a folder, which has to be new or empty. `progress` counts epochs.
+pub fn copy(
+    sources: &[Source],
+    limits: &Limits,
+    key: &Key,
+    to: &Path,
+    progress: &Progress<'_>,
+) -> Result<Copied, CopyError> {
+    let redactor = Redactor::new(key.clone());
+    let (mut folder, mut summary) = write(&redactor, sources, limits, to, progress)?;
+    // The id of a Raft peer came before the name of its server. That is rare, so it pays to begin without knowing all names.
+    if redactor.has_learned_peers() {
+        drop(folder);
+        (folder, summary) = write(&redactor, sources, limits, to, progress)?;
+    }
+    let learned = std::mem::take(&mut *redactor.learned());
+    if learned.has_collision {
+        return Err(CopyError::Collision);
+    }
+    let originals = Originals::of(&redactor, &learned.originals)?;
+    let search =
+        |(at, path): (usize, &PathBuf)| originals.in_file(path, at < summary.logs).transpose();
+    let found = folder.files().par_iter().enumerate().find_map_first(search).transpose()?;
+    if let Some(original) = found.or_else(|| originals.in_pseudonyms()) {
+        return Err(CopyError::Leak(original));
+    }
+    let replaced =
+        KINDS.iter().enumerate().map(|(at, (_, name))| (*name, redactor.replaced(at).len()));
+    let summary = Summary { replaced: replaced.collect(), compared: originals.count(), ..summary };
+    drop(originals);
+    Ok(Copied { folder, map: Map::new(key, learned.originals), summary })
+}
+
+/// Writes the logs first, and then the other files.
+fn write(
+    redactor: &Redactor,
+    sources: &[Source],
+    limits: &Limits,
+    to: &Path,
+    progress: &Progress<'_>,
+) -> Result<(NewFolder, Summary), CopyError> {
+    let mut folder = NewFolder::create(to)?;
+    if !folder.is_empty()? {
+        return Err(io::Error::new(io::ErrorKind::AlreadyExists, "it is not empty").into());
+    }
+    let logs = Logs::new(redactor)?;
+    let intake = intake::open_copying(sources, limits, Some(&logs), &|_, _| progress(0, 0))?;
+    let (paths, numbers): (Vec<&str>, Vec<usize>) = intake.copied_logs().into_iter().unzip();
+    let (left_out, note) = left_out(redactor, &intake);
+    if intake.epochs.is_empty()
+        && paths.is_empty()
+        && intake.platform().is_none()
+        && note.troubles.is_empty()
+    {
+        return Err(CopyError::Nothing);
+    }
+    for (path, number) in redactor.log_paths(&paths).iter().zip(numbers) {
+        io::copy(&mut logs.open(number)?, &mut folder.file(path)?)?;
+    }
+    let mut file = |name: &str| folder.file(Path::new(name)).map(BufWriter::new);
+    if let Some(platform) = intake.platform() {
+        let mut objects = file("kubernetes.json")?;
+        redactor.objects(platform, &mut objects)?;
+        objects.flush()?;
+    }
+    let mut own = file("redacted.json")?;
+    writeln!(own, "{}", serde_json::to_string_pretty(&note).map_err(io::Error::from)?)?;
+    own.flush()?;
+    epochs(redactor, &intake, &Mutex::new(file), progress)?;
+    let taken = |counter: &AtomicU64| counter.swap(0, Ordering::Relaxed);
+    let summary = Summary {
+        epochs: intake.epochs.len(),
+        logs: paths.len(),
+        has_objects: intake.platform().is_some(),
+        dropped_fields: taken(&redactor.dropped.fields),
+        dropped_events: taken(&redactor.dropped.events),
+        dropped_lines: taken(&redactor.dropped.lines),
+        left_out,
+        ..Summary::default()
+    };
+    Ok((folder, summary))
+}
+
+fn epochs(
+    redactor: &Redactor,
+    intake: &Intake,
+    file: &Mutex<impl FnMut(&str) -> io::Result<BufWriter<File>> + Send>,
+    progress: &Progress<'_>,
+) -> Result<(), CopyError> {
+    let done = AtomicU64::new(0);
+    intake.epochs.par_iter().try_for_each(|epoch| {
+        let (name, frames) = redactor.epoch(epoch).map_err(io::Error::other)?;
+        let mut file = (file.lock().unwrap_or_else(PoisonError::into_inner))(&name)?;
+        frames.iter().try_for_each(|frame| file.write_all(frame))?;
+        file.flush()?;
+        let goes_on =
+            progress(done.fetch_add(1, Ordering::Relaxed) + 1, intake.epochs.len() as u64);
+        if goes_on.is_break() { Err(IntakeError::Stopped.into()) } else { Ok(()) }
+    })
+}
+
+/// The files that the copy lacks, and the note that keeps it from giving an all-clear that the original would not give.
+fn left_out(redactor: &Redactor, intake: &Intake) -> (Vec<(String, String)>, RedactionNote) {
+    let (mut all, mut waiting): (Vec<&Input>, Vec<&Input>) =
+        (Vec::new(), intake.inputs.iter().collect());
+    while let Some(input) = waiting.pop() {
+        waiting.extend(&input.entries);
+        all.extend((input.outcome.state != FileState::Read).then_some(input));
+    }
+    all.sort_by_key(|input| &input.path);
+    let with = |state| all.iter().filter(|input| input.outcome.state == state).count();
+    let troubles = intake.problems.iter().filter(|problem| problem.kind == REPORTED_TROUBLE);
+    let note = RedactionNote {
+        redacted_by_hindsight: env!("CARGO_PKG_VERSION").to_owned(),
+        key_id: redactor.key.id(),
+        not_read: with(FileState::NotRead),
+        partly_read: with(FileState::PartlyRead),
+        troubles: troubles
+            .map(|problem| redactor.text(Holds::Message, &problem.text).into())
+            .collect(),
+    };
+    (all.iter().map(|input| (input.path.clone(), input.outcome.what.clone())).collect(), note)
+}

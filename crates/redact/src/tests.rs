@@ -1,0 +1,129 @@
+//! What pseudonyms keep of their originals, and that the final comparison can fail.
+
+use std::net::Ipv4Addr;
+
+use nats_hindsight_model::names::{UNKNOWN_PEER, is_id, peer_id};
+use nats_hindsight_model::rows::Holds;
+use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_snapshot::lines::Redaction as _;
+use proptest::prelude::*;
+use proptest::test_runner::{Config, RngSeed};
+
+use crate::verify::Originals;
+use crate::{Key, Map, Redactor};
+
+fn redactor() -> Redactor {
+    Redactor::new(Key::new(b"a key for the tests").unwrap())
+}
+
+fn restored(redactor: &Redactor, text: &str) -> String {
+    let map = Map::new(&redactor.key, redactor.learned().originals.clone());
+    Map::from_json(map.to_json().as_bytes()).unwrap().restorer(str::to_owned).unwrap().text(text)
+}
+
+/// Later releases have to give the same pseudonyms, or stored maps would not fit new copies.
+#[test]
+fn a_key_decides_the_pseudonyms() {
+    assert_eq!(redactor().name("KV_orders-7"), "KV_mtjmhjwmtk-7");
+    assert_ne!(Redactor::new(Key::random().unwrap().0).name("orders"), redactor().name("orders"));
+}
+
+#[test]
+fn names_keep_their_relations() {
+    let it = redactor();
+    let [orders, eu] = ["orders", "eu"].map(|word| it.name(word));
+    assert_eq!(it.name("$KV.orders.>"), format!("$KV.{orders}.>"));
+    assert_eq!(it.name("orders.*.eu-12"), format!("{orders}.*.{eu}-12"));
+    assert_eq!(it.name("$SRV.PING.API"), format!("$SRV.PING.{}", it.name("API")));
+    assert!(is_id(&it.name("xkYq8bIcJZ0Hmf0f9jnpQe")) && !is_id(&orders));
+    for (name, number) in [("ip-10-0-3-17", "-17"), ("tenant.42", ".42"), ("user-4711", "-4711")] {
+        assert!(!it.name(name).ends_with(number), "{name}");
+    }
+}
+
+#[test]
+fn the_id_of_a_peer_follows_its_name() {
+    let it = redactor();
+    let unknown = |name: &str| [UNKNOWN_PEER[0], &peer_id(name), UNKNOWN_PEER[1]].concat();
+    it.name(&unknown("a1"));
+    let name = it.name("a1");
+    assert!(it.has_learned_peers());
+    assert_eq!(it.name(&unknown("a1")), unknown(&name));
+    assert!(!it.has_learned_peers());
+}
+
+#[test]
+fn a_message_keeps_only_fixed_words_and_counts() {
+    let it = redactor();
+    let text = "JetStream stream 'APP > store' is not current: 12 behind acme at 10.1.2.3:4222";
+    let [app, store, acme] = ["APP", "store", "acme"].map(|word| it.name(word));
+    let address = it.text(Holds::Address, "10.1.2.3");
+    let wanted = format!(
+        "JetStream stream '{app} > {store}' is not current: 12 behind {acme} at {address}:4222"
+    );
+    assert_eq!(it.text(Holds::Message, text), wanted);
+    assert_eq!(restored(&it, &wanted), text);
+}
+
+#[test]
+fn only_declared_fields_of_the_declared_type_leave() {
+    let varz = r#"{"version":"2.14.6","cpu":"acme","start":"acme","host":4711,"tags":["acme"],"cluster":{"urls":["acme"]}}"#;
+    let body = redactor().body(&Endpoint::VARZ, Some("http://h"), Some(varz));
+    assert_eq!(
+        body.json().unwrap().get(),
+        r#"{"version":"2.14.6","cpu":"?","start":"?","host":0,"cluster":{}}"#
+    );
+}
+
+#[test]
+fn the_comparison_finds_whole_values_and_substrings() {
+    let it = redactor();
+    let pseudonyms = ["qz1", "payments-eu", "connection"].map(|name| it.name(name));
+    it.text(Holds::Address, "10.1.2.3:4222");
+    let words = it.learned().originals.clone();
+    let originals = Originals::of(&it, &words).unwrap();
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let found = |text: &str| {
+        std::fs::write(file.path(), format!("{{\"name\":\"{text}\"}}\n")).unwrap();
+        originals.in_file(file.path(), false).unwrap()
+    };
+    for (text, original) in
+        [("qz1", "qz1"), ("xpaymentsx", "payments"), ("at 10.1.2.3:1", "10.1.2.3")]
+    {
+        assert_eq!(found(text).as_deref(), Some(original));
+    }
+    for text in [&pseudonyms[1], "maximum connections exceeded", "10.1.2.34"] {
+        assert_eq!(found(text), None, "{text}");
+    }
+}
+
+proptest! {
+    #![proptest_config(Config { rng_seed: RngSeed::Fixed(7), failure_persistence: None, ..Config::default() })]
+
+    #[test]
+    fn any_name_comes_back(name in "[a-cA-C0-9é*>$_. -]{0,24}") {
+        let it = redactor();
+        prop_assert_eq!(restored(&it, &it.name(&name)), name);
+    }
+
+    #[test]
+    fn no_text_breaks_a_rule_or_the_comparison(text in "(\\PC|[ '\":.=/>(-]|[0-9]){0,40}") {
+        let it = redactor();
+        for holds in [Holds::Name, Holds::Address, Holds::User, Holds::Peer, Holds::Version, Holds::Jwt, Holds::Message] {
+            it.text(holds, &text);
+        }
+        it.system(&text);
+        it.log_paths(&[&text]);
+        let words = it.learned().originals.clone();
+        prop_assert_eq!(Originals::of(&it, &words).unwrap().in_pseudonyms(), None);
+    }
+
+    #[test]
+    fn an_address_keeps_its_class_and_its_network(first in prop::sample::select(vec![8_u8, 10, 100, 172, 192]), rest: [u8; 4]) {
+        let it = redactor();
+        let [a, b] = [rest[2], rest[3]].map(|host| Ipv4Addr::new(first, rest[0], rest[1], host));
+        let [x, y] = [a, b].map(|address| it.text(Holds::Address, &address.to_string()).parse::<Ipv4Addr>().unwrap());
+        prop_assert!(x != a && x.is_private() == a.is_private() && !x.is_loopback());
+        prop_assert_eq!((x.to_bits() ^ y.to_bits()).leading_zeros(), (a.to_bits() ^ b.to_bits()).leading_zeros());
+    }
+}

@@ -3,6 +3,7 @@
 mod alarms;
 mod bench;
 mod demo;
+mod dist;
 mod docs;
 mod load;
 mod log_page;
@@ -49,6 +50,7 @@ enum Task {
     RecordOutcomes(record_outcomes::RecordOutcomes),
     NewCheck(new_check::NewCheck),
     Docs(docs::Docs),
+    Dist(dist::Dist),
     Release(release::Release),
     Load(load::Load),
     Picture(picture::Picture),
@@ -67,6 +69,7 @@ fn main() -> ExitCode {
         Task::RecordOutcomes(task) => task.run(),
         Task::NewCheck(task) => task.run(),
         Task::Docs(task) => task.run(),
+        Task::Dist(task) => task.run(),
         Task::Release(task) => task.run(),
         Task::Load(task) => task.run(),
         Task::Picture(task) => task.run(),

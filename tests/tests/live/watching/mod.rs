@@ -85,6 +85,21 @@ fn assert_released_metrics(shown: &str) -> Any<()> {
     Ok(())
 }
 
+/// The rules and the dashboard name only metrics that are served.
+fn assert_monitored_metrics(shown: &str) -> Any<()> {
+    for file in ["rules.yaml", "dashboard.json"] {
+        let folder = nats_hindsight_testkit::workspace_root().join("docs/deploying/monitoring");
+        let text = fs::read_to_string(folder.join(file))?;
+        let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+        let names: Vec<&str> = words.filter(|word| word.starts_with("hindsight_")).collect();
+        assert!(names.len() > 3, "{file}");
+        for name in names {
+            assert!(shown.contains(&format!("\n{name}{{")), "{file} names {name}:\n{shown}");
+        }
+    }
+    Ok(())
+}
+
 #[test]
 fn what_watch_tells_is_what_analyze_says() -> Any<()> {
     let mut system = start()?;
@@ -106,6 +121,7 @@ fn what_watch_tells_is_what_analyze_says() -> Any<()> {
     let shown = String::from_utf8_lossy(&shown);
     assert!(shown.contains("check=\"HINT_001\""));
     assert_released_metrics(&shown)?;
+    assert_monitored_metrics(&shown)?;
     // The next run goes on from the recordings, and tells nothing twice.
     running.signal(Signal::TERM)?;
     running.wait_exit(PATIENCE)?;

@@ -101,33 +101,21 @@ fn newest_epoch(path: &Path, system: Option<&str>) -> io::Result<Option<StoredEx
     let Some(start) = frames.iter().map(|frame| frame.line.start).max() else { return Ok(None) };
     frames.retain(|frame| frame.line.start == start);
     frames.sort_by_key(|frame| frame.line.endpoint == Endpoint::END);
-    // Nobody answers to a pseudonym.
-    let mut is_redacted = false;
-    for frame in frames.iter().filter(|frame| frame.line.endpoint == Endpoint::EPOCH) {
-        each_line(&file, frame, &limits, |line| {
-            is_redacted |= matches!(line, Line::Epoch(header) if header.redacted.is_some());
+    let (mut found, mut is_redacted) = (None, false);
+    for frame in &frames {
+        each_line(&file, frame, &limits, |line| match line {
+            Line::Epoch(epoch) => {
+                is_redacted |= epoch.redacted.is_some();
+                found = epoch.expects.parse().ok().or(found.take());
+            }
+            Line::End(end) => found = end.parse_all().ok().map(|end| end.remember).or(found.take()),
+            _ => {}
         })?;
     }
-    if is_redacted {
-        return Ok(None);
-    }
-    let mut found = None;
-    for frame in &frames {
-        let expects = expects_in(&file, frame, &limits)?;
-        found = expects.or(found);
-    }
+    // Nobody answers to a pseudonym.
+    let found = found.filter(|_| !is_redacted);
     let system = frames.first().map(|frame| frame.line.system.clone()).unwrap_or_default();
     Ok(found.map(|expects| StoredExpectations { start, system, expects }))
-}
-
-fn expects_in(file: &File, at: &FrameAt, limits: &Limits) -> io::Result<Option<ExpectsLine>> {
-    let mut expects = None;
-    each_line(file, at, limits, |line| match line {
-        Line::Epoch(epoch) => expects = epoch.expects.parse().ok().or(expects.take()),
-        Line::End(end) => expects = end.parse_all().ok().map(|end| end.remember).or(expects.take()),
-        _ => {}
-    })?;
-    Ok(expects)
 }
 
 /// Passes on the lines of a frame; none if it is damaged.

@@ -45,8 +45,7 @@ use crate::logs::Copier;
 use crate::order::Order as _;
 use crate::platform::Platform;
 
-#[doc(hidden)]
-pub use archive::GATHERER;
+pub(crate) use archive::GATHERER;
 pub use digest::Inputs;
 pub use error::IntakeError;
 pub use index::EpochIndex;

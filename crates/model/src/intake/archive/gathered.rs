@@ -22,7 +22,7 @@ use crate::intake::problem::Problem;
 use crate::order::Order as _;
 
 /// What reports show as the collector, and as the format, of an archive.
-pub const GATHERER: &str = "nats audit gather";
+pub(crate) const GATHERER: &str = "nats audit gather";
 
 /// Problems that take nothing away from an epoch.
 const HARMLESS: [&str; 5] =

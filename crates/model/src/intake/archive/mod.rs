@@ -24,7 +24,7 @@ mod streams;
 
 pub(super) use envelope::wrap_saved;
 pub(super) use epoch::{ArchiveEpoch, Assembled, Recording, mark_overlaps, without_repeats};
-pub use gathered::GATHERER;
+pub(crate) use gathered::GATHERER;
 pub(super) use gathered::assemble as assemble_gathered;
 pub(super) use page::PageKind;
 pub(super) use pages::{PageLabel, Pages, PagesBuilder};

@@ -18,11 +18,14 @@ use nats_hindsight_analyzer::{registry, survey};
 use nats_hindsight_model::decode;
 use nats_hindsight_model::epoch::Epoch;
 use nats_hindsight_model::intake::{self, Intake, Source};
+use nats_hindsight_redact::{CopyError, Key, copy};
 use nats_hindsight_render::{json, text};
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::writer::frame_bytes;
 use nats_hindsight_snapshot::format::{Limits, Line, Reply, Scratch, read_frame};
 use nats_hindsight_snapshot::lines::{EpochLine, FrameLine, ReplyLine};
+
+use crate::recording::open_folder;
 
 pub use cursor::json;
 pub use structs::wire;
@@ -203,9 +206,31 @@ pub fn file(bytes: &[u8]) {
     assert!(!json::render(&survey).is_empty() && !text::survey(&survey, false).is_empty());
 }
 
+/// Any input of [`file`]. If it can be read, it has a redacted copy that passes the final comparison, and that copy has a
+/// report.
+///
+/// # Panics
+/// If redaction has a defect.
+pub fn redact(bytes: &[u8]) {
+    let packed = std::str::from_utf8(bytes).ok().and_then(pack);
+    let source = held(packed.as_deref().unwrap_or(bytes));
+    let key =
+        Key::new(b"the key of the fuzz target").unwrap_or_else(|| panic!("the key is too short"));
+    let folder = tempfile::tempdir().unwrap_or_else(|error| panic!("{error}"));
+    match copy(&[source], &limits(), &key, folder.path(), &|_, _| ControlFlow::Continue(())) {
+        Ok(copied) => copied.folder.commit().unwrap_or_else(|error| panic!("{error}")),
+        Err(CopyError::Nothing) => return,
+        Err(error) => panic!("{error}"),
+    }
+    report(&open_folder(folder.path()), 1);
+}
+
+fn held(bytes: &[u8]) -> Source {
+    Source::Held { name: "fuzz".to_owned(), bytes: Arc::from(bytes) }
+}
+
 fn open(bytes: &[u8]) -> Intake {
-    let source = Source::Held { name: "fuzz".to_owned(), bytes: Arc::from(bytes) };
-    let opened = intake::open(&[source], &limits(), &|_, _| ControlFlow::Continue(()));
+    let opened = intake::open(&[held(bytes)], &limits(), &|_, _| ControlFlow::Continue(()));
     opened.unwrap_or_else(|error| panic!("{error}"))
 }
 

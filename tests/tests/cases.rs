@@ -1,10 +1,15 @@
 //! Every case of every check, found by the name of its file.
 
 use std::collections::BTreeSet;
+use std::ops::ControlFlow::Continue;
 
-use nats_hindsight_analyzer::registry;
+use nats_hindsight_analyzer::{Limits, Source, registry};
+use nats_hindsight_model::intake::Intake;
+use nats_hindsight_redact::{Key, copy};
 use nats_hindsight_tests::cases::{self, KINDS};
+use nats_hindsight_tests::recording::open_folder;
 use nats_hindsight_tests::schema;
+use nats_hindsight_tests::verdicts::{Judged, judge_opened};
 use nats_hindsight_tests::workers::on_all_cores;
 use serde_json::json;
 
@@ -34,6 +39,42 @@ fn wrong(case: &cases::Case) -> Vec<String> {
     let wrong = ran.wrong.iter().map(|wrong| wrong.text.clone());
     let unclear = findings.filter_map(cases::unclear);
     wrong.chain(schema::errors(schema::REPORT, &json!(report))).chain(unclear).collect()
+}
+
+/// The cases show what each rule reads, also of situations that no recording has.
+#[test]
+fn every_case_gives_the_same_verdicts_when_it_is_redacted() {
+    let wrong = on_all_cores(&cases::all(), |case| {
+        let options = case.options().unwrap();
+        // An inventory has the real names.
+        if !options.settings.inventory.clusters.is_empty()
+            || !options.settings.inventory.services.is_empty()
+        {
+            return None;
+        }
+        let (recording, folder) = (case.recording(), tempfile::tempdir().unwrap());
+        let source = Source::Held { name: "case".into(), bytes: recording.to_bytes().into() };
+        let key = Key::new(case.code.repeat(2).as_bytes()).unwrap();
+        let copied = copy(&[source], &Limits::default(), &key, folder.path(), &|_, _| Continue(()));
+        let copied = copied.unwrap_or_else(|error| panic!("{}: {error}", case.path.display()));
+        copied.folder.commit().unwrap();
+        let names = copied.map.restorer(str::to_owned).unwrap();
+        let said = |intake: &Intake| -> BTreeSet<String> {
+            let Judged { report, log, .. } = judge_opened(intake, options.clone());
+            let verdicts =
+                log.iter().map(|it| json!([it.epoch, it.subject, it.verdict, it.reason]));
+            let findings = report.systems.iter().flat_map(|system| &system.findings);
+            let findings =
+                findings.map(|it| json!([it.subject, it.worst_severity, it.details.get("kind")]));
+            verdicts.chain(findings).map(|it| names.json(it).to_string()).collect()
+        };
+        let (original, redacted) = (said(&recording.open()), said(&open_folder(folder.path())));
+        let (lost, new) =
+            (original.difference(&redacted).next(), redacted.difference(&original).next());
+        (original != redacted).then(|| format!("{}: {lost:?} became {new:?}", case.path.display()))
+    });
+    let wrong: Vec<String> = wrong.into_iter().flatten().collect();
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
 #[test]

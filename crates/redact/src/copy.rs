@@ -125,7 +125,7 @@ fn write(
     let logs = Logs::new(redactor)?;
     let intake = intake::open_copying(sources, limits, Some(&logs), &|_, _| progress(0, 0))?;
     let (paths, numbers): (Vec<&str>, Vec<usize>) = intake.copied_logs().into_iter().unzip();
-    let (left_out, note) = left_out(redactor, &intake);
+    let (left_out, mut note) = left_out(redactor, &intake);
     if intake.epochs.is_empty()
         && paths.is_empty()
         && intake.platform().is_none()
@@ -142,13 +142,14 @@ fn write(
         redactor.objects(platform, &mut objects)?;
         objects.flush()?;
     }
+    let lost = epochs(redactor, &intake, &Mutex::new(&mut file), progress)?;
+    note.partly_read += lost;
     let mut own = file("redacted.json")?;
     writeln!(own, "{}", serde_json::to_string_pretty(&note).map_err(io::Error::from)?)?;
     own.flush()?;
-    epochs(redactor, &intake, &Mutex::new(file), progress)?;
     let taken = |counter: &AtomicU64| counter.swap(0, Ordering::Relaxed);
     let summary = Summary {
-        epochs: intake.epochs.len(),
+        epochs: intake.epochs.len() - lost,
         logs: paths.len(),
         has_objects: intake.platform().is_some(),
         dropped_fields: taken(&redactor.dropped.fields),
@@ -160,22 +161,30 @@ fn write(
     Ok((folder, summary))
 }
 
+/// Writes each epoch, and counts those that are so damaged that nothing is left of them.
 fn epochs(
     redactor: &Redactor,
     intake: &Intake,
     file: &Mutex<impl FnMut(&str) -> io::Result<BufWriter<File>> + Send>,
     progress: &Progress<'_>,
-) -> Result<(), CopyError> {
+) -> Result<usize, CopyError> {
     let done = AtomicU64::new(0);
-    intake.epochs.par_iter().try_for_each(|epoch| {
+    let lost = intake.epochs.par_iter().map(|epoch| {
         let (name, frames) = redactor.epoch(epoch).map_err(io::Error::other)?;
-        let mut file = (file.lock().unwrap_or_else(PoisonError::into_inner))(&name)?;
-        frames.iter().try_for_each(|frame| file.write_all(frame))?;
-        file.flush()?;
+        if !frames.is_empty() {
+            let mut file = (file.lock().unwrap_or_else(PoisonError::into_inner))(&name)?;
+            frames.iter().try_for_each(|frame| file.write_all(frame))?;
+            file.flush()?;
+        }
         let goes_on =
             progress(done.fetch_add(1, Ordering::Relaxed) + 1, intake.epochs.len() as u64);
-        if goes_on.is_break() { Err(IntakeError::Stopped.into()) } else { Ok(()) }
-    })
+        if goes_on.is_break() {
+            Err(IntakeError::Stopped.into())
+        } else {
+            Ok(usize::from(frames.is_empty()))
+        }
+    });
+    lost.sum()
 }
 
 /// The files that the copy lacks, and the note that keeps it from giving an all-clear that the original would not give.

@@ -3,7 +3,7 @@
 //! A line of no known kind leaves only its time and its level, which show that the process was alive and how often it
 //! warned. Of debug and trace lines, the first and the last one between two others do.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{self, BufWriter, Write as _};
@@ -232,17 +232,27 @@ impl Redactor {
                 .min(path.len().saturating_sub(own))
         };
         let shared = all.iter().map(shared).min().unwrap_or(0);
+        let replaced = |path: &Vec<String>| {
+            let parts = path[shared..].iter().map(|part| self.file_name(part));
+            Path::new("logs").join(parts.collect::<PathBuf>())
+        };
+        let places: Vec<PathBuf> = all.iter().map(replaced).collect();
+        let folders: BTreeSet<&Path> =
+            places.iter().flat_map(|it| it.ancestors().skip(1)).collect();
         let mut taken: BTreeMap<PathBuf, usize> = BTreeMap::new();
-        let place = |path: &Vec<String>| {
-            let mut place = Path::new("logs").to_owned();
-            place.extend(path[shared..].iter().map(|part| self.file_name(part)));
+        let place = |place: &PathBuf| {
+            let mut place = place.clone();
+            // A dump of Kubernetes may have lines of its own beside the logs inside it.
+            while folders.contains(place.as_path()) {
+                place.as_mut_os_string().push(".log");
+            }
             let earlier = taken.entry(place.clone()).and_modify(|count| *count += 1).or_default();
             if *earlier > 0 {
                 place.as_mut_os_string().push(format!(".{earlier}"));
             }
             place
         };
-        all.iter().map(place).collect()
+        places.iter().map(place).collect()
     }
 
     fn file_name(&self, name: &str) -> String {

@@ -93,6 +93,11 @@ pub struct Restorer {
 }
 
 impl Restorer {
+    /// Whether a text has any pseudonym.
+    pub fn is_in(&self, text: &str) -> bool {
+        self.search.is_match(text)
+    }
+
     /// A text with the original of each pseudonym.
     pub fn text(&self, text: &str) -> String {
         let mut restored = String::with_capacity(text.len());

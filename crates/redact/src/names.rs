@@ -6,6 +6,7 @@
 use jiff::Timestamp;
 use nats_hindsight_model::names::{UNKNOWN_PEER, is_id};
 use nats_hindsight_model::rows::Holds;
+use nats_hindsight_snapshot::wire::COLLECTOR_NAME;
 
 use crate::redactor::Redactor;
 use crate::words::{PREFIXES, PROTOCOL, RESERVED};
@@ -40,6 +41,9 @@ pub(crate) fn words_of(text: &str) -> impl Iterator<Item = (&str, &str)> {
 
 impl Redactor {
     pub(crate) fn replace_name(&self, text: &str) -> String {
+        if text == COLLECTOR_NAME {
+            return text.to_owned();
+        }
         if let Some(stand_in) = self.stand_in(text) {
             return stand_in;
         }

@@ -6,6 +6,7 @@ use nats_hindsight_model::names::{UNKNOWN_PEER, is_id, peer_id};
 use nats_hindsight_model::rows::Holds;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::Redaction as _;
+use nats_hindsight_snapshot::wire::{self, fields_of};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
 
@@ -73,6 +74,38 @@ fn only_declared_fields_of_the_declared_type_leave() {
         body.json().unwrap().get(),
         r#"{"version":"2.14.6","cpu":"?","start":"?","host":0,"cluster":{}}"#
     );
+}
+
+/// Otherwise a copy would silently lack a field that the census or the roster reads.
+#[test]
+fn every_field_that_a_struct_of_the_model_reads_is_declared() {
+    let read: [(&str, &[&str]); 11] = [
+        ("VARZ.server", fields_of::<wire::ServerIdentity<'_>>()),
+        ("VARZ.error", fields_of::<wire::ApiError<'_>>()),
+        ("VARZ.data", fields_of::<wire::BareReply<'_>>()),
+        ("VARZ.data", fields_of::<wire::Varz<'_>>()),
+        ("STATSZ.statsz", fields_of::<wire::Statsz<'_>>()),
+        ("ROUTEZ.data.routes[]", fields_of::<wire::Peer<'_>>()),
+        ("ACCOUNTZ.data", fields_of::<wire::Accountz<'_>>()),
+        ("CONNZ.data", fields_of::<wire::Connz<'_>>()),
+        ("CONNZ_CLOSED.data.connections[]", fields_of::<wire::Connection<'_>>()),
+        ("SRV_STATS", fields_of::<wire::ServiceOutline<'_>>()),
+        ("SRV_STATS.endpoints[]", fields_of::<wire::ServiceEndpoint<'_>>()),
+    ];
+    let allowed = crate::allowed();
+    let is_declared = |path: &String| {
+        let mut below = allowed.iter().filter_map(|(it, _)| it.strip_prefix(path.as_str()));
+        below.any(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+    };
+    let paths =
+        read.iter().flat_map(|(at, fields)| fields.iter().map(move |it| format!("{at}.{it}")));
+    assert_eq!(paths.filter(|path| !is_declared(path)).collect::<Vec<_>>(), [""; 0]);
+}
+
+#[test]
+fn no_log_takes_the_place_of_a_folder() {
+    let paths = redactor().log_paths(&["dump", "dump, entry nats-0"]);
+    assert!(!paths[1].starts_with(&paths[0]), "{paths:?}");
 }
 
 #[test]

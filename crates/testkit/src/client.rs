@@ -156,6 +156,14 @@ impl Client {
         self.send(&format!("PUB {subject} {length}\r\n{payload}\r\n"))
     }
 
+    /// Publishes an empty message with one header, given as `Name: value`.
+    pub fn publish_header(&mut self, subject: &str, header: &str) -> Result<()> {
+        let headers = format!("NATS/1.0\r\n{header}\r\n\r\n");
+        let length = headers.len();
+        self.send(&format!("HPUB {subject} {length} {length}\r\n{headers}\r\nPING\r\n"))?;
+        self.until_pong()
+    }
+
     /// Subscribes, and returns the number of the subscription once the server has it. Delivered
     /// messages are not kept.
     pub fn subscribe(&mut self, subject: &str) -> Result<u64> {

@@ -14,7 +14,7 @@ use crate::recording::scenarios;
 const LARGEST: usize = 24 << 10;
 
 /// The seeds of every target, by its name.
-pub fn all() -> [(&'static str, Vec<Vec<u8>>); 8] {
+pub fn all() -> [(&'static str, Vec<Vec<u8>>); 9] {
     [
         ("frame", frames()),
         ("record", records()),
@@ -24,6 +24,7 @@ pub fn all() -> [(&'static str, Vec<Vec<u8>>); 8] {
         ("log", logs()),
         ("platform", objects()),
         ("file", [recordings(), tickets()].concat()),
+        ("redact", [recordings(), tickets(), logs(), objects()].concat()),
     ]
 }
 

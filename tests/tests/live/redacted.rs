@@ -22,8 +22,12 @@ fn content(folder: &Path) -> Any<String> {
     let mut all = String::new();
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
-        let bytes = fs::read(entry.path())?;
         all += &entry.file_name().to_string_lossy();
+        if entry.path().is_dir() {
+            all += &content(&entry.path())?;
+            continue;
+        }
+        let bytes = fs::read(entry.path())?;
         all += &String::from_utf8_lossy(&bytes);
         all += &String::from_utf8_lossy(&zstd::decode_all(&bytes[..]).unwrap_or_default());
     }
@@ -35,16 +39,18 @@ fn no_mark_is_left_in_any_byte() -> Any<()> {
     let (account, server) = ("MARKED_ACCOUNT", "marked-1");
     let system = System::builder()
         .cluster("markedcluster", &[server, "marked-2", "marked-3"], V2_15)
+        .extra("trace: true, server_tags: [markedtag], server_metadata: {markedkey: markedvalue}")
         .account(Account::with(account, User::new("markeduser", "markedpassword")))
         .start()?;
     let stranger =
         Stranger::new(account, server, "marked client").library("markedlang", "1.0.0-marked");
     let stranger = stranger.serves("markedservice", "markedid", "1.2.3-marked", "marked text");
     let _present = stranger.ignores("marked.subject.*").connect(&system)?;
+    system.client(server, account)?.publish_header("marked.subject.1", "Marked-Name: marked")?;
     let sys = system.url(server, "SYS")?;
     let own = sys.replace("sys:sys@", "markeduser:markedpassword@");
     let ways = ["--server", &sys, "--account-server", &own, "--http", &system.monitor_url(server)?];
-    leaves_no_mark(&ways)
+    leaves_no_mark(&system, &ways, &["markedtag", "markedvalue", "marked-name", "markedservice"])
 }
 
 #[test]
@@ -67,10 +73,12 @@ fn no_mark_of_a_stream_or_a_consumer_is_left() -> Any<()> {
         &request,
         PATIENCE,
     )?;
-    leaves_no_mark(&["--server", &system.url("marked", "SYS")?])
+    let marks = ["a marked stream", "marked value", "markedcopy", "markedgroup"];
+    leaves_no_mark(&system, &["--server", &system.url("marked", "SYS")?], &marks)
 }
 
-fn leaves_no_mark(ways: &[&str]) -> Any<()> {
+/// `marks` have to be in the original, which also has the logs of the servers.
+fn leaves_no_mark(system: &System, ways: &[&str], marks: &[&str]) -> Any<()> {
     let folder = tempfile::tempdir()?;
     let folder = folder.path();
     let collect = [
@@ -87,8 +95,12 @@ fn leaves_no_mark(ways: &[&str]) -> Any<()> {
         ]
         .concat(),
     )?;
+    system.save_logs(&folder.join("plain"))?;
     run(folder, &["redact", "plain", "--out", "copy", "--key", "key", "--map", "map"])?;
-    assert!(content(&folder.join("plain"))?.contains(MARK));
+    let original = content(&folder.join("plain"))?;
+    for mark in marks {
+        assert!(original.contains(mark), "{mark}");
+    }
     for out in ["live", "copy"] {
         let content = content(&folder.join(out))?;
         assert!(content.contains("\"redacted\"") && !content.contains(MARK), "{out}");

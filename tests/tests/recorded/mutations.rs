@@ -176,3 +176,10 @@ fn known_ways_read_every_field_of_a_connection_as_its_struct_does() {
 fn mutated_recordings_break_no_rule() {
     run(&seeds::recordings(), 300, targets::file);
 }
+
+#[test]
+fn mutated_inputs_have_a_redacted_copy() {
+    for seeds in [seeds::recordings(), seeds::tickets(), seeds::logs(), seeds::objects()] {
+        run(&seeds, 60, targets::redact);
+    }
+}

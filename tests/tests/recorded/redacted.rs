@@ -27,7 +27,7 @@ fn redacted(input: &Path) -> TempDir {
     work
 }
 
-/// The exit code, whether each system was seen in full, and what each finding is about, how severe it is, and when it began and ended.
+/// The exit code, whether each system was seen in full, the verdicts of each check, and what each finding is about, how severe it is, and when it began and ended.
 fn findings(work: &TempDir, input: &str, restore: impl Fn(Value) -> Value) -> (i32, Vec<String>) {
     let ran = run(work, &["analyze", input, "--format", "json"]);
     let finding = |it: &Value| {
@@ -47,7 +47,9 @@ fn findings(work: &TempDir, input: &str, restore: impl Fn(Value) -> Value) -> (i
         .unwrap()
         .iter()
         .map(|it| it["headline"]["complete"].to_string());
-    let mut all: Vec<String> = listed(&report, "findings").map(finding).chain(complete).collect();
+    let verdicts = listed(&report, "checks").map(Value::to_string);
+    let mut all: Vec<String> =
+        listed(&report, "findings").map(finding).chain(complete).chain(verdicts).collect();
     all.sort();
     (ran.code, all)
 }
@@ -61,7 +63,10 @@ fn keep_their_findings(inputs: impl IntoIterator<Item = PathBuf>) {
         let original = findings(&work, input.to_str().unwrap(), |it| it);
         let copy = findings(&work, "out", |it| names.json(it));
         if original != copy {
-            differences.push(format!("{}:\n{original:#?}\n{copy:#?}", input.display()));
+            let only = |a: &[String], b: &[String]| a.iter().find(|it| !b.contains(it)).cloned();
+            let (lost, new) = (only(&original.1, &copy.1), only(&copy.1, &original.1));
+            let codes = (original.0, copy.0);
+            differences.push(format!("{}: {codes:?}, {lost:?} became {new:?}", input.display()));
         }
     }
     assert!(differences.is_empty(), "{}", differences.join("\n"));
@@ -79,8 +84,14 @@ fn recordings_keep_their_findings() {
 #[test]
 fn tickets_keep_their_findings() {
     keep_their_findings(
-        ["logs", "incidents", "platform", "tool/0.5.0", "bundles"].into_iter().flat_map(folders_in),
+        ["logs", "incidents", "platform", "bundles"].into_iter().flat_map(folders_in),
     );
+}
+
+#[test]
+fn saved_replies_and_output_of_the_tool_keep_their_findings() {
+    let moments = folders_in("tool").flat_map(|release| sorted_entries(&release));
+    keep_their_findings(moments.filter(|it| it.is_dir()).chain(folders_in("replies")));
 }
 
 #[test]
@@ -99,6 +110,11 @@ fn the_owner_gets_the_real_names_back() {
     let ran =
         run(&other, &["analyze", "out", "--names", work.path().join("map").to_str().unwrap()]);
     assert!(ran.code == 2 && ran.stderr.contains("another key"), "{ran:?}");
+    let (logs, map) = (redacted(&fixtures().join("logs/two-killed")), work.path().join("map"));
+    for command in [["analyze", "out"], ["unredact", "out/redacted.json"]] {
+        let ran = run(&logs, &[&command[..], &["--names", map.to_str().unwrap()]].concat());
+        assert!(ran.stderr.contains("no pseudonym of this map"), "{ran:?}");
+    }
 }
 
 #[test]
@@ -149,4 +165,5 @@ fn the_example_is_a_recording_as_it_was_made() {
     let recording = fixtures().join("hung-server");
     let example = findings(&work, "--example", |it| it);
     assert_eq!(example, (0, findings(&work, recording.to_str().unwrap(), |it| it).1));
+    assert_eq!(run(&work, &["analyze", "--example", "--fail-on", "warning"]).code, 1);
 }

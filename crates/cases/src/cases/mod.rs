@@ -120,11 +120,7 @@ impl Case {
         } else if !script.about.ends_with('.') {
             wrong.push(Wrong::new("`about` is not a sentence".to_owned()));
         }
-        let thresholds: Vec<(&str, i64)> =
-            script.thresholds.iter().map(|(name, text)| (name.as_str(), millis(text))).collect();
-        let settings = Settings { inventory: script.inventory.clone(), ..settings(&thresholds) };
-        let options = Options { checks: vec![check], settings, ..Options::default() };
-        let judged = judge_opened(&script.recording().open(), options);
+        let judged = judge_opened(&script.recording().open(), script.options(check));
         let (mut said, mut wanted) = (Vec::new(), Vec::new());
         for expected in &script.expected {
             let subject = script.subject(&expected.subject);
@@ -183,6 +179,12 @@ impl Case {
         self.script().unwrap_or_else(|error| panic!("{error}")).recording()
     }
 
+    /// The options with which the case runs. `None` if the file is not a case of a known check.
+    #[doc(hidden)]
+    pub fn options(&self) -> Option<Options> {
+        Some(self.script().ok()?.options(self.check?))
+    }
+
     /// Recording and epoch that the case edits, if it is a single epoch.
     pub fn edits_epoch(&self) -> Option<(String, usize)> {
         let script: Script = self.file.parse().ok()?;
@@ -198,6 +200,13 @@ fn text_of(why: &(dyn Any + Send)) -> String {
 }
 
 impl Script {
+    fn options(&self, check: &'static Check) -> Options {
+        let thresholds: Vec<(&str, i64)> =
+            self.thresholds.iter().map(|(name, text)| (name.as_str(), millis(text))).collect();
+        let settings = Settings { inventory: self.inventory.clone(), ..settings(&thresholds) };
+        Options { checks: vec![check], settings, ..Options::default() }
+    }
+
     fn recording(&self) -> Recording {
         let mut recording = match self.epoch {
             Some(index) => Recording::epoch(&self.fixture, index),

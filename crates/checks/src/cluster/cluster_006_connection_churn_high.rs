@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::connection::closed;
 use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_snapshot::wire::COLLECTOR_NAME;
 use smol_str::SmolStr;
 
 use crate::check::Check;
@@ -36,9 +37,6 @@ static NEW: Threshold =
 
 static LIFETIME: Threshold =
     Threshold::seconds("lifetime", 60, "average connection lifetime below which it is reported");
-
-/// The collector connects for every epoch.
-const COLLECTOR: &str = "hindsight collect";
 
 struct ConnectionChurnHigh;
 
@@ -83,7 +81,8 @@ impl ClusterCheck for ConnectionChurnHigh {
             return Ok(Outcome::Ok);
         }
         let ended = Ended::of_all(servers, at);
-        let new = total.saturating_sub(before.total).saturating_sub(ended.named(COLLECTOR));
+        // The collector connects for every epoch.
+        let new = total.saturating_sub(before.total).saturating_sub(ended.named(COLLECTOR_NAME));
         let lifetime_ms = lifetime_ms(open, new, millis_between(before.time, time));
         if let Some(cluster) = cluster_of(servers) {
             let reading = Reading::count("new connections", new);
@@ -109,7 +108,8 @@ fn bad(
     lifetime_ms: i64,
     ended: &Ended,
 ) -> Bad {
-    let names: Vec<SmolStr> = ended.names().into_iter().filter(|name| name != COLLECTOR).collect();
+    let names: Vec<SmolStr> =
+        ended.names().into_iter().filter(|name| name != COLLECTOR_NAME).collect();
     let step = if names.is_empty() {
         Phrase::from("find the application that keeps reconnecting to ").subject()
     } else {

@@ -14,15 +14,13 @@ use nats_hindsight_model::rows::tables::connection::{closed, open};
 use nats_hindsight_model::rows::tables::{ClosedConnection, Connection, ConnectionPage};
 use nats_hindsight_model::rows::{Column, KeptRow, Row, Table};
 use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_snapshot::wire::COLLECTOR_NAME;
 use smol_str::SmolStr;
 
 use super::{AccountClients, Entity, Hidden, Link, Seen};
 use crate::report::Subject;
 use crate::subjects::{seat_of, silent_servers, unheard};
 use crate::verdict::Reason;
-
-/// The name of the collector's own connections.
-const COLLECTOR: &str = "hindsight collect";
 
 /// The columns that open and closed connections have in common.
 pub(crate) trait Connections: Table + Sized {
@@ -84,7 +82,7 @@ impl Client<'_, ClosedConnection> {
 
 fn is_client<C: Connections>(row: &Row<'_, C>) -> bool {
     let text = |column| row.text(column).map_or("", SmolStr::as_str);
-    matches!(text(C::WHAT), "Client" | "") && text(C::NAME) != COLLECTOR
+    matches!(text(C::WHAT), "Client" | "") && text(C::NAME) != COLLECTOR_NAME
 }
 
 impl<'a, T: Entity> Seen<'a, T> {

@@ -87,7 +87,7 @@ impl ClusterCheck for ReleaseAdvisories {
         .run(Command::new("nats server list"))
         .together("a release with security advisories")
         .detail(
-            Phrase::default()
+            Phrase::from(if all.len() > 1 { "the worst is " } else { "" })
                 .name(&worst.advisory.id)
                 .text(", ")
                 .name(&worst.advisory.what)

@@ -110,6 +110,7 @@ pub(crate) struct AnalyzeArgs {
 
     /// Exit with 1 if anything reported, open or closed, was ever at least this severe.
     #[arg(long, value_enum, value_name = "SEVERITY", default_value_t)]
+    #[arg(default_value_if("example", "true", "never"))]
     fail_on: FailOn,
     /// Let --fail-on count only findings that are open at the end, with their last severity.
     #[arg(long)]
@@ -124,7 +125,7 @@ pub(crate) struct AnalyzeArgs {
     /// Put the real names back into the report of a redacted copy, from the map of `hindsight redact`.
     #[arg(long, value_name = "MAP")]
     names: Option<PathBuf>,
-    /// Analyze a built-in recording of a real cluster, in which a server hangs. Its findings do not set the exit code.
+    /// Analyze a built-in recording of a real cluster, in which a server hangs. --fail-on defaults to `never`.
     #[arg(long, conflicts_with = "paths")]
     example: bool,
     /// Number of threads. Does not change the report.
@@ -181,7 +182,7 @@ pub(crate) fn run(
     let named = if args.check.is_empty() { &[] } else { &named[..] };
     let outcome = Outcome::from_report(
         &report,
-        args.fail_on.severity().filter(|_| !args.example),
+        args.fail_on.severity(),
         args.fail_on_open,
         args.require_coverage.then_some(named),
     );

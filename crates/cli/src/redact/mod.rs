@@ -114,6 +114,10 @@ pub(crate) fn restore(args: &UnredactArgs) -> Result<ExitCode, CliError> {
     let bytes = read.map_err(|error| {
         CliError::Usage(format!("cannot read {}: {error}", args.text.display()))
     })?;
-    print_plain(&restorer.text(&nats_hindsight_bundle::encoding::decode(&bytes).text))?;
+    let text = nats_hindsight_bundle::encoding::decode(&bytes).text;
+    if !restorer.is_in(&text) {
+        secrets::warn_of_no_match("text");
+    }
+    print_plain(&restorer.text(&text))?;
     Ok(ExitCode::SUCCESS)
 }

@@ -141,3 +141,11 @@ pub(crate) fn restorer_for<'a>(
     }
     map.restorer(str::to_owned).map_err(|error| unusable("map", path, error))
 }
+
+/// Says that a map changed nothing, so that nobody takes pseudonyms for the real names.
+pub(crate) fn warn_of_no_match(what: &str) {
+    print_message(
+        "warning",
+        &format!("the {what} has no pseudonym of this map; was it redacted with another key?"),
+    );
+}

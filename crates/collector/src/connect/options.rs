@@ -24,7 +24,7 @@ pub(super) fn build(
     let credentials = Credentials::load(spec)?;
     let mut options =
         ConnectOptions::with_auth_callback(move |nonce| ready(credentials.answer(&nonce)))
-            .name("hindsight collect")
+            .name(nats_hindsight_snapshot::wire::COLLECTOR_NAME)
             .connection_timeout(timeout)
             .ping_interval(PING)
             .subscription_capacity(INBOX)

@@ -8,6 +8,9 @@ use serde::{Deserialize, Deserializer};
 
 use super::{list, text};
 
+/// The name of the collector's own connections, which checks do not count as clients.
+pub const COLLECTOR_NAME: &str = "hindsight collect";
+
 /// One page of CONNZ.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]

@@ -45,7 +45,7 @@ pub use accountz::{
     JwtIssue, TierLimits,
 };
 pub use anonymous::{ANONYMOUS_USER, is_anonymous_user, may_be_anonymous_user};
-pub use connz::{Connection, Connz, Subscriptions};
+pub use connz::{COLLECTOR_NAME, Connection, Connz, Subscriptions};
 pub use connz_ways::SoundConnz;
 pub use events::{ClientEvent, EventClient};
 pub use expvarz::{Expvarz, MemStats};

@@ -89,6 +89,8 @@ enum Part {
     Log,
     /// A list of 20,000 Kubernetes pods, against a tenth of it
     Pods,
+    /// A redacted copy of the archive, the day and the log, against their analysis
+    Redact,
     /// One run over ten times as many epochs, against the day
     Tenfold,
     /// Questions about the day in SQL, against DuckDB
@@ -149,7 +151,7 @@ impl Stage<'_> {
         let Bench { runs, epochs, ref query, .. } = *self.bench;
         let input = match part {
             Part::Archive => archives::large(self.inputs)?,
-            Part::Day | Part::Sql => day::recording(self.inputs, epochs.into())?,
+            Part::Day | Part::Redact | Part::Sql => day::recording(self.inputs, epochs.into())?,
             Part::Log => log::large(self.inputs, self.bench.log_size)?,
             Part::Pods => pods::list(self.inputs, PODS)?,
             Part::Tenfold => day::recording(self.inputs, usize::from(epochs) * 10)?,
@@ -162,6 +164,12 @@ impl Stage<'_> {
             Part::Day => vec![self.day(&input.path)?, self.formats(&input.path)?],
             Part::Log => vec![self.log(&input.path)?],
             Part::Pods => vec![self.pods()?],
+            Part::Redact => {
+                let archive = archives::large(self.inputs)?.path;
+                let log = log::large(self.inputs, self.bench.log_size)?.path;
+                let all = [("recordings", &input.path), ("archive L", &archive), ("the log", &log)];
+                all.into_iter().map(|(name, path)| self.redact(name, path)).collect::<Any<_>>()?
+            }
             Part::Tenfold => vec![self.tenfold(&input.path)?],
             Part::Sql => {
                 let query = query.clone().map_or_else(sql::build_query, Ok)?;
@@ -205,6 +213,17 @@ impl Stage<'_> {
                 .arg(pods::list(self.inputs, count)?.path))
         };
         contest::run(&[of(PODS / 10)?, of(PODS)?], self.bench.runs, self.outputs)
+    }
+
+    fn redact(&self, name: &str, input: &Path) -> Any<Vec<Taken>> {
+        // The folder has to be empty for each run. Emptying it takes milliseconds.
+        let script = r#"rm -rf "$1" && exec "$0" redact --out "$@""#;
+        let redact = Contender::new(&format!("{name}: `hindsight redact`"), "sh", &["-c", script]);
+        let both = [
+            analyze(&format!("{name}: `hindsight analyze`"), &self.hindsight, input),
+            redact.arg(&self.hindsight).arg(self.outputs.join("redacted")).arg(input),
+        ];
+        contest::run(&both, self.bench.runs, self.outputs)
     }
 
     /// What the page costs beyond the text report, which collects no figures.

@@ -42,7 +42,8 @@ pub fn pieces(line: &Line<'_>, each: &mut OnPiece<'_>) -> bool {
         rest = behind.get(words.len()..).unwrap_or_default();
     }
     // The value of an option may be a password.
-    each(Some(Holds::Message), if kind == Kind::OptionReloaded { "[REDACTED]" } else { rest });
+    let has_value = kind == Kind::OptionReloaded && !rest.is_empty();
+    each(Some(Holds::Message), if has_value { "[REDACTED]" } else { rest });
     true
 }
 

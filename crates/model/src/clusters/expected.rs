@@ -1,12 +1,15 @@
 //! Members that the header expects, from epochs that are not part of the analysis.
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use smol_str::SmolStr;
 
 use super::components::Component;
 use super::remembered::{Member, RememberedCluster};
 use crate::census::Census;
 use crate::expected::ExpectedServer;
+
+/// Longest time from the last epoch of a server without a name to the start of its successor.
+const LONGEST_RESTART: SignedDuration = SignedDuration::from_hours(1);
 
 /// The epochs that were followed so far.
 #[derive(Clone, Copy, Debug, Default)]
@@ -69,14 +72,19 @@ fn is_known(known: &[RememberedCluster], expected: &ExpectedServer) -> bool {
     })
 }
 
-/// Whether an unexpected server may be the next process of an expected one. The header has no seat
-/// for a server without a name, so any other server without a name may be its successor.
+/// Whether another server may be the next process of an expected one. The header has no seat for a server without a
+/// name, so its successor may be any other one without a name that is new, or that started soon after it was last seen.
 fn may_be_replaced(expected: &ExpectedServer, census: &Census) -> bool {
+    let is_soon_after = |start: Timestamp| {
+        let pause = expected.last_seen.map(|seen| start.duration_since(seen));
+        pause.is_some_and(|pause| pause.is_positive() && pause <= LONGEST_RESTART)
+    };
     is_unnamed(expected)
         && census.servers.values().any(|server| {
             server.name == server.id
                 && server.cluster.as_deref() == expected.cluster.as_deref()
-                && census.expected.server(&server.id).is_none()
+                && (census.expected.server(&server.id).is_none()
+                    || server.start.as_ref().is_some_and(|start| is_soon_after(start.value)))
         })
 }
 

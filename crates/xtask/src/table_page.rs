@@ -29,8 +29,9 @@ pub(crate) fn index() -> String {
     };
     let rows: String = TableKind::ALL.into_iter().map(row).collect();
     format!(
-        "<!-- Made by `cargo xtask docs`. -->\n\n# Tables\n\nWhat checks on rows can read. A column is declared \
-         in `crates/model/src/rows/tables`, and read only if a\nselected check names it.\n\n\
+        "<!-- Made by `cargo xtask docs`. -->\n\n# Tables\n\nThese tables hold the monitoring data that checks, exports and \
+         queries read. Columns are declared in\n`crates/model/src/rows/tables`. An analysis reads a column only \
+         if a selected check uses it.\n\n\
          A column that is newer than nats-server 2.10.0 names its first releases, one for each release line: \
          *from 2.10.28 and\n2.11.2 on* leaves out 2.11.0 and 2.11.1. In exports and queries it is null for \
          older servers, and for servers\nwhose version is not in the recording.\n\n\
@@ -43,7 +44,7 @@ fn row(column: &'static Declared, checks: &[&'static Check]) -> String {
     let readers: Vec<&str> = checks.iter().filter(reads).map(|check| check.code).collect();
     let role = match column.role {
         Role::Gauge => "",
-        Role::Counter => " Counts since the start.",
+        Role::Counter => " Counted since the server started.",
         Role::Setting => " Configured.",
     };
     let missing = match (column.absent, column.of.shape()) {

@@ -71,45 +71,45 @@ macro_rules! tables {
 }
 
 tables! {
-    /// A server, as it reports itself.
+    /// A server, as it describes itself in VARZ.
     Servers = "servers": VARZ;
     /// An operator whose accounts a server trusts.
     Operators = "operators": VARZ list "trusted_operators_claim" in Servers;
-    /// The health of a server, by its own account.
+    /// The health status that a server reports.
     Health = "health": HEALTHZ;
-    /// Something that a server finds wrong with itself, a stream or a consumer.
+    /// A health error of a server, or of one of its streams or consumers.
     HealthErrors = "health-errors": HEALTHZ list "errors" in Health;
-    /// The connections of a server to the others of its cluster.
+    /// The routes of a server.
     Routing = "routing": ROUTEZ;
-    /// One of these connections. There are several to each server.
+    /// A route. With route pooling there are several to each peer.
     Routes = "routes": ROUTEZ list "routes" in Routing;
-    /// The links of a server to other clusters.
+    /// The gateway connections of a server.
     Gateways = "gateways": GATEWAYZ;
-    /// The connection of a server to another cluster.
+    /// An outbound gateway connection.
     OutboundGateways = "outbound-gateways": GATEWAYZ map "outbound_gateways" in Gateways;
-    /// An account on the connection of a server to another cluster.
+    /// An account on an outbound gateway connection.
     GatewayAccounts = "gateway-accounts": GATEWAYZ list "accounts" in OutboundGateways;
-    /// The leaf connections of a server.
+    /// The leafnode connections of a server.
     LeafLists = "leaf-lists": LEAFZ;
-    /// A leaf connection. A leaf node has one for each account.
+    /// A leafnode connection. A leaf node has one for each account.
     Leafs = "leafs": LEAFZ list "leafs" in LeafLists;
     /// A page of the open connections of a server.
     ConnectionPages = "connection-pages": CONNZ;
     /// An open connection.
     Connections = "connections": CONNZ list "connections" in ConnectionPages;
-    /// The last connections of a server that ended.
+    /// The most recently closed connections of a server.
     ClosedPages = "closed-pages": CONNZ_CLOSED;
-    /// A connection that ended.
+    /// A closed connection.
     ClosedConnections = "closed-connections": CONNZ_CLOSED list "connections" in ClosedPages;
     /// The accounts that a server knows.
     AccountLists = "account-lists": ACCOUNTZ;
     /// An account on one server.
     AccountDetails = "account-details": ACCOUNTZ_DETAIL;
-    /// What an account on one server takes from other accounts, as it is in force.
+    /// An active import of an account on one server.
     Imports = "imports": ACCOUNTZ_DETAIL list "account_detail.imports" in AccountDetails;
-    /// What an account on one server offers to other accounts.
+    /// An export of an account on one server.
     Exports = "exports": ACCOUNTZ_DETAIL list "account_detail.exports" in AccountDetails;
-    /// What the JWT of an account takes from other accounts.
+    /// An import that the JWT of an account declares.
     DeclaredImports = "declared-imports": ACCOUNTZ_DETAIL
         list "account_detail.decoded_jwt.nats.imports" in AccountDetails;
     /// Statistics of the accounts on one server.
@@ -118,30 +118,29 @@ tables! {
     AccountCounters = "account-counters": ACCOUNT_STATZ list "account_statz" in AccountStatistics;
     /// JetStream of one server.
     JetStream = "jetstream": JSZ;
-    /// A member of the meta group, as another one sees it. Only the leader knows their state.
+    /// A peer of the meta group, as another peer reports it. Only the leader knows the state of its peers.
     MetaPeers = "meta-peers": JSZ list "meta_cluster.replicas" in JetStream;
     /// An account with JetStream on one server.
     Accounts = "accounts": JSZ list "account_details" in JetStream;
-    /// A replica of a stream, from the server that keeps it. The numbers of the leader count.
+    /// A replica of a stream, as the server that hosts it reports it. The leader's state is authoritative.
     Streams = "streams": JSZ list "stream_detail" in Accounts;
-    /// A member of the Raft group of a stream, as another one sees it. Only the leader knows their state.
+    /// A peer of a stream, as another peer reports it. Only the leader knows the state of its peers.
     StreamPeers = "stream-peers": JSZ list "cluster.replicas" in Streams;
-    /// A stream from which another one gathers, as a replica of that one sees it. Only the leader tells it.
+    /// A source of a stream. Only the stream leader reports its state.
     Sources = "sources": JSZ list "sources" in Streams;
-    /// A replica of a consumer, from the server that keeps it. The numbers of the leader count.
+    /// A replica of a consumer, as the server that hosts it reports it. The leader's state is authoritative.
     Consumers = "consumers": JSZ list "consumer_detail" in Streams;
-    /// A member of the Raft group of a consumer, as another one sees it. Only the leader knows their
-    /// state.
+    /// A peer of a consumer, as another peer reports it. Only the leader knows the state of its peers.
     ConsumerPeers = "consumer-peers": JSZ list "cluster.replicas" in Consumers;
-    /// A group of clients of a consumer. From 2.11 on.
+    /// A priority group of a consumer. From 2.11 on.
     PriorityGroups = "priority-groups": JSZ list "priority_groups" in Consumers;
     /// The Raft groups of a server.
     RaftLists = "raft-lists": RAFTZ;
     /// The Raft groups of an account on one server.
     RaftAccounts = "raft-accounts": RAFTZ map "" in RaftLists;
-    /// A Raft group, as one of its members sees it.
+    /// A Raft group, as one of its peers reports it.
     RaftGroups = "raft-groups": RAFTZ map "" in RaftAccounts;
-    /// Another member of that group.
+    /// Another peer of that group.
     RaftPeers = "raft-peers": RAFTZ map "peers" in RaftGroups;
 }
 

@@ -11,7 +11,7 @@ types! {
     AccountList = AccountLists;
     /// An account on one server.
     AccountDetail = AccountDetails;
-    /// An import, as it is in force.
+    /// An active import.
     Import = Imports;
     /// An export.
     Export = Exports;
@@ -28,7 +28,7 @@ pub mod list {
     use super::{AccountList, Names, SmolStr, columns};
 
     columns! { AccountList:
-        /// Ids of the accounts. In operator mode only those that somebody has used.
+        /// Ids of the accounts. In operator mode, only those that the server has loaded.
         ACCOUNTS: Names = "accounts";
         /// Id of the system account.
         SYSTEM_ACCOUNT: SmolStr = "system_account" or Zero is Setting;
@@ -52,43 +52,43 @@ pub mod detail {
         UPDATED: Timestamp = "account_detail.update_time";
         /// Whether its JWT has expired.
         EXPIRED: bool = "account_detail.expired" or Zero;
-        /// Whether all its imports are in force.
+        /// Whether all its imports are resolved.
         COMPLETE: bool = "account_detail.complete" or Zero;
-        /// Connections of clients to this server.
+        /// Client connections on this server.
         CLIENTS: u64 = "account_detail.client_connections" or Zero;
-        /// Leaf connections to this server.
+        /// Leafnode connections on this server.
         LEAFS: u64 = "account_detail.leafnode_connections" or Zero;
-        /// Whether there is a JWT that can be read: in operator mode.
+        /// Whether the reply has a decoded JWT, as it does in operator mode.
         DECODED: () = "account_detail.decoded_jwt";
-        /// The keys that may sign for the account, beside its own.
+        /// Signing keys of the account.
         SIGNING_KEYS: Names = "account_detail.decoded_jwt.nats.signing_keys" or Zero is Setting;
         /// When the JWT expires, in seconds since 1970; 0 for never.
         EXPIRES: i64 = "account_detail.decoded_jwt.exp" or Zero is Setting;
-        /// Most client connections in the whole system; -1 for no limit, 0 for none at all.
+        /// Maximum number of client connections across all servers; -1 for no limit, 0 allows none.
         MAX_CLIENTS: i64 = "account_detail.decoded_jwt.nats.limits.conn" or Zero is Setting;
-        /// Most leaf connections in the whole system; -1 for no limit, 0 for none at all.
+        /// Maximum number of leafnode connections across all servers; -1 for no limit, 0 allows none.
         MAX_LEAFS: i64 = "account_detail.decoded_jwt.nats.limits.leaf" or Zero is Setting;
-        /// Most subscriptions of one connection; -1 for no limit, 0 for none at all.
+        /// Maximum number of subscriptions per connection; -1 for no limit, 0 allows none.
         MAX_SUBSCRIPTIONS: i64 = "account_detail.decoded_jwt.nats.limits.subs" or Zero is Setting;
-        /// Most bytes on disk for tier R1, counting one replica of each stream; -1 for no limit.
+        /// File storage limit of tier R1 in bytes, counting one replica of each stream; -1 for no limit.
         R1_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R1.disk_storage" is Setting;
-        /// Most bytes in memory for tier R1, counting one replica of each stream; -1 for no limit.
+        /// Memory storage limit of tier R1 in bytes, counting one replica of each stream; -1 for no limit.
         R1_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R1.mem_storage" is Setting;
-        /// Most bytes on disk for tier R2, counting one replica of each stream; -1 for no limit.
+        /// File storage limit of tier R2 in bytes, counting one replica of each stream; -1 for no limit.
         R2_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R2.disk_storage" is Setting;
-        /// Most bytes in memory for tier R2, counting one replica of each stream; -1 for no limit.
+        /// Memory storage limit of tier R2 in bytes, counting one replica of each stream; -1 for no limit.
         R2_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R2.mem_storage" is Setting;
-        /// Most bytes on disk for tier R3, counting one replica of each stream; -1 for no limit.
+        /// File storage limit of tier R3 in bytes, counting one replica of each stream; -1 for no limit.
         R3_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R3.disk_storage" is Setting;
-        /// Most bytes in memory for tier R3, counting one replica of each stream; -1 for no limit.
+        /// Memory storage limit of tier R3 in bytes, counting one replica of each stream; -1 for no limit.
         R3_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R3.mem_storage" is Setting;
-        /// Most bytes on disk for tier R4, counting one replica of each stream; -1 for no limit.
+        /// File storage limit of tier R4 in bytes, counting one replica of each stream; -1 for no limit.
         R4_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R4.disk_storage" is Setting;
-        /// Most bytes in memory for tier R4, counting one replica of each stream; -1 for no limit.
+        /// Memory storage limit of tier R4 in bytes, counting one replica of each stream; -1 for no limit.
         R4_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R4.mem_storage" is Setting;
-        /// Most bytes on disk for tier R5, counting one replica of each stream; -1 for no limit.
+        /// File storage limit of tier R5 in bytes, counting one replica of each stream; -1 for no limit.
         R5_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.disk_storage" is Setting;
-        /// Most bytes in memory for tier R5, counting one replica of each stream; -1 for no limit.
+        /// Memory storage limit of tier R5 in bytes, counting one replica of each stream; -1 for no limit.
         R5_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.mem_storage" is Setting;
         /// Its JWT; empty outside of operator mode.
         JWT: SmolStr = "account_detail.jwt" or Zero holds Jwt;
@@ -98,13 +98,13 @@ pub mod detail {
         SUBSCRIPTIONS: u64 = "account_detail.sublist_stats.num_subscriptions", reported [(2, 2, 0)];
         /// Subscriptions that were added since the server started.
         INSERTS: u64 = "account_detail.sublist_stats.num_inserts", reported [(2, 2, 0)];
-        /// Subscriptions that were removed since then.
+        /// Subscriptions that were removed since the server started.
         REMOVES: u64 = "account_detail.sublist_stats.num_removes", reported [(2, 2, 0)];
-        /// Subjects in the cache from which the fan-out is taken.
+        /// Subjects in the sublist cache, from which the fan-out is calculated.
         CACHED: u64 = "account_detail.sublist_stats.num_cache";
-        /// Most subscribers of a subject that was recently published to.
+        /// Highest number of subscribers of a cached subject.
         MAX_FANOUT: u64 = "account_detail.sublist_stats.max_fanout", reported [(2, 2, 0)];
-        /// Average number of subscribers of those subjects.
+        /// Average number of subscribers of the cached subjects.
         AVG_FANOUT: f64 = "account_detail.sublist_stats.avg_fanout", reported [(2, 2, 0)];
     }
 }
@@ -114,15 +114,15 @@ pub mod import {
     use super::{Import, SmolStr, columns};
 
     columns! { Import:
-        /// Subject in the other account.
+        /// Subject in the exporting account.
         SUBJECT: SmolStr = "subject";
-        /// The other account.
+        /// The exporting account.
         ACCOUNT: SmolStr = "account";
         /// Subject in this account.
         LOCAL_SUBJECT: SmolStr = "local_subject" or Zero;
         /// `stream` or `service`.
         KIND: SmolStr = "type" holds Message;
-        /// Whether it ended later.
+        /// Whether the import has become invalid.
         INVALID: bool = "invalid" or Zero;
     }
 }
@@ -136,7 +136,7 @@ pub mod export {
         SUBJECT: SmolStr = "subject";
         /// `stream` or `service`.
         KIND: SmolStr = "type" holds Message;
-        /// Whether an import needs a token.
+        /// Whether an import needs an activation token.
         TOKEN_REQUIRED: bool = "token_req" or Zero;
         /// The accounts that may import it; empty for all.
         APPROVED: Names = "approved_accounts" or Zero;
@@ -148,13 +148,13 @@ pub mod declared {
     use super::{DeclaredImport, SmolStr, columns};
 
     columns! { DeclaredImport:
-        /// Subject in the other account.
+        /// Subject in the exporting account.
         SUBJECT: SmolStr = "subject" or Zero;
-        /// The other account.
+        /// The exporting account.
         ACCOUNT: SmolStr = "account" or Zero;
         /// `stream` or `service`.
         KIND: SmolStr = "type" or Zero holds Message;
-        /// The JWT that allows it; empty if it needs none.
+        /// Activation token; empty if the export is public.
         TOKEN: SmolStr = "token" or Zero holds Jwt;
     }
 }
@@ -176,13 +176,13 @@ pub mod counters {
     columns! { AccountCounters:
         /// Id; the name outside of operator mode.
         ID: SmolStr = "acc";
-        /// Connections of clients.
+        /// Client connections.
         CLIENTS: u64 = "conns" or Zero;
-        /// Leaf connections.
+        /// Leafnode connections.
         LEAFS: u64 = "leafnodes" or Zero;
         /// Subscriptions.
         SUBSCRIPTIONS: u64 = "num_subscriptions" or Zero, reported [(2, 10, 0)];
-        /// Clients and links that were cut off because they read too slowly.
+        /// Slow consumers of all kinds: clients, routes, gateways and leaf nodes.
         SLOW_CONSUMERS: u64 = "slow_consumers" or Zero is Counter;
         /// Messages that the server has sent for it, to clients and other servers.
         SENT_MSGS: u64 = "sent.msgs";
@@ -192,17 +192,17 @@ pub mod counters {
         RECEIVED_MSGS: u64 = "received.msgs";
         /// Bytes that the server has received for it, from clients and other servers.
         RECEIVED_BYTES: u64 = "received.bytes";
-        /// Those of the sent bytes that went over gateways.
+        /// Bytes sent over gateways.
         SENT_GATEWAY_BYTES: u64 = "sent.gateways.bytes", reported [(2, 11, 5)];
-        /// Those of the sent bytes that went over routes.
+        /// Bytes sent over routes.
         SENT_ROUTE_BYTES: u64 = "sent.routes.bytes", reported [(2, 11, 5)];
-        /// Those of the sent bytes that went over leafnode connections.
+        /// Bytes sent over leafnode connections.
         SENT_LEAF_BYTES: u64 = "sent.leafs.bytes", reported [(2, 11, 5)];
-        /// Those of the received bytes that went over gateways.
+        /// Bytes received over gateways.
         RECEIVED_GATEWAY_BYTES: u64 = "received.gateways.bytes", reported [(2, 11, 5)];
-        /// Those of the received bytes that went over routes.
+        /// Bytes received over routes.
         RECEIVED_ROUTE_BYTES: u64 = "received.routes.bytes", reported [(2, 11, 5)];
-        /// Those of the received bytes that went over leafnode connections.
+        /// Bytes received over leafnode connections.
         RECEIVED_LEAF_BYTES: u64 = "received.leafs.bytes", reported [(2, 11, 5)];
     }
 }

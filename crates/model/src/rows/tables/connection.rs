@@ -13,9 +13,9 @@ types! {
     ConnectionPage = ConnectionPages;
     /// An open connection.
     Connection = Connections;
-    /// The last connections that ended.
+    /// The most recently closed connections.
     ClosedPage = ClosedPages;
-    /// A connection that ended.
+    /// A closed connection.
     ClosedConnection = ClosedConnections;
 }
 
@@ -31,11 +31,11 @@ macro_rules! pages {
                     NOW: Timestamp = "now";
                     /// Connections on this page.
                     ROWS: u64 = "num_connections";
-                    /// Connections that the server could list.
+                    /// Connections on all pages.
                     TOTAL: u64 = "total";
-                    /// Place of the first one of this page.
+                    /// Offset of the first connection on this page.
                     OFFSET: u64 = "offset" or Zero;
-                    /// Most connections on a page.
+                    /// Page size.
                     LIMIT: u64 = "limit";
                 }
             }
@@ -57,31 +57,31 @@ pub mod open {
     columns! { Connection:
         /// Id of the connection on its server.
         ID: u64 = "cid";
-        /// `Client`, or what else it is.
+        /// Kind of connection, such as `Client` or `Leafnode`.
         KIND: SmolStr = "kind" or Zero holds Message, reported [(2, 4, 0)];
-        /// How it speaks: `nats`, `websocket` or `mqtt`.
+        /// Client type: `nats`, `websocket` or `mqtt`.
         PROTOCOL: SmolStr = "type" or Zero holds Message, reported [(2, 4, 0)];
         /// Address.
         IP: SmolStr = "ip" holds Address;
         /// When it connected.
         START: Timestamp = "start";
-        /// Round trip, which takes the login in until it is measured for the first time; 0 if it never was.
+        /// Round-trip time. Until the first ping it includes the time of the login; 0 if there is no value.
         RTT: Duration = "rtt" or Zero;
-        /// Bytes that wait to be sent to it.
+        /// Pending bytes.
         PENDING: u64 = "pending_bytes";
-        /// How often somebody who sent to it was held back.
+        /// How often it stalled a publisher.
         STALLS: u64 = "stalls" or Zero is Counter, reported [(2, 12, 0)];
-        /// How many subscriptions it has.
+        /// Number of subscriptions.
         SUBSCRIPTIONS: u64 = "subscriptions";
-        /// The subjects that it takes, if they were asked for.
+        /// Subjects of its subscriptions, if they were requested.
         SUBJECTS: Names = "subscriptions_list" or Zero;
-        /// Name that the client gives itself.
+        /// Connection name, as set by the client.
         NAME: SmolStr = "name" or Zero;
         /// Language of the client library.
         LANG: SmolStr = "lang" or Zero holds Message;
-        /// Account, if it was asked for. An archive has it in another reply, where exports and own checks find it.
+        /// Account, if it was requested. An archive has it in another reply, where exports and own checks find it.
         ACCOUNT: SmolStr = "account" or Zero, reported [(2, 1, 2)];
-        /// User, if it was asked for. The collector hides those that a configuration names.
+        /// User, if it was requested. The collector hides users that are defined in a server configuration.
         USER: SmolStr = "authorized_user" or Zero holds User;
         /// JWT of the user. Servers hide those of bearer tokens since 2.11.17, 2.12.8 and 2.14.0.
         JWT: SmolStr = "jwt" or Zero holds Jwt, reported [(2, 2, 0)];
@@ -101,27 +101,27 @@ pub mod closed {
     columns! { ClosedConnection:
         /// Id of the connection on its server.
         ID: u64 = "cid";
-        /// `Client`, or what else it was.
+        /// Kind of connection, such as `Client` or `Leafnode`.
         KIND: SmolStr = "kind" or Zero holds Message, reported [(2, 4, 0)];
         /// Address.
         IP: SmolStr = "ip" holds Address;
         /// When it connected.
         START: Timestamp = "start";
-        /// When it ended.
+        /// When it was closed.
         STOP: Timestamp = "stop";
-        /// Why it ended.
+        /// Why it was closed.
         REASON: SmolStr = "reason" or Zero holds Message;
-        /// Bytes that waited to be sent to it.
+        /// Pending bytes when it was closed.
         PENDING: u64 = "pending_bytes" or Zero;
-        /// Name that the client gave itself.
+        /// Connection name, as set by the client.
         NAME: SmolStr = "name" or Zero;
         /// Language of the client library.
         LANG: SmolStr = "lang" or Zero holds Message;
-        /// Account, if it was asked for and the login succeeded.
+        /// Account, if it was requested and authentication succeeded.
         ACCOUNT: SmolStr = "account" or Zero, reported [(2, 1, 2)];
-        /// How it spoke: `nats`, `websocket` or `mqtt`.
+        /// Client type: `nats`, `websocket` or `mqtt`.
         PROTOCOL: SmolStr = "type" or Zero holds Message, reported [(2, 4, 0)];
-        /// User, if it was asked for. The collector hides those that a configuration names.
+        /// User, if it was requested. The collector hides users that are defined in a server configuration.
         USER: SmolStr = "authorized_user" or Zero holds User;
         /// Port of the client.
         PORT: u64 = "port";

@@ -7,14 +7,14 @@ use crate::rows::column::{columns, types};
 types! {
     /// The health of a server.
     Health = Health;
-    /// Something that a server finds wrong.
+    /// A health error.
     HealthError = HealthErrors;
 }
 
 columns! { Health:
-    /// `ok`, `error` or `unavailable`. Errors are everyday life: look at what they are.
+    /// `ok`, `error` or `unavailable`. Many errors are transient, so read `health-errors` too.
     STATUS: SmolStr = "status" holds Message;
-    /// The first error, where a server does not list them.
+    /// The first error, if the server does not list the details.
     ERROR: SmolStr = "error" or Zero holds Message;
 }
 
@@ -31,7 +31,7 @@ pub mod error {
         STREAM: SmolStr = "stream" or Zero;
         /// Consumer.
         CONSUMER: SmolStr = "consumer" or Zero;
-        /// The server's sentence.
+        /// The error message.
         TEXT: SmolStr = "error" holds Message;
     }
 }

@@ -13,40 +13,40 @@ types! {
 columns! { JetStream:
     /// The server's clock.
     NOW: Timestamp = "now";
-    /// Whether JetStream is off.
+    /// Whether JetStream is disabled.
     DISABLED: bool = "disabled" or Zero;
     /// Whether the reply has the configuration.
     CONFIG: () = "config";
     /// Domain.
     DOMAIN: SmolStr = "config.domain" or Zero is Setting;
-    /// Requests to the API that wait.
+    /// JetStream API requests in flight.
     API_INFLIGHT: u64 = "api.inflight" or Zero, reported [(2, 7, 0)];
     /// Streams with a replica on this server.
     STREAMS: u64 = "streams";
     /// Consumers with a replica on this server.
     CONSUMERS: u64 = "consumers";
-    /// Whether the server is in a meta group; one alone is in none.
+    /// Whether the server is in a meta group. A standalone server is not.
     META: () = "meta_cluster";
-    /// Name of the server that leads the meta group.
+    /// Name of the meta leader.
     META_LEADER: SmolStr = "meta_cluster.leader";
-    /// How many members the meta group has, whether they answer or not.
+    /// Number of peers in the meta group, including offline ones.
     META_SIZE: u64 = "meta_cluster.cluster_size", reported [(2, 6, 2)];
-    /// How many members must agree.
+    /// Number of peers that a quorum needs.
     META_QUORUM: u64 = "meta_cluster.quorum_needed", reported [(2, 15, 0)];
-    /// Requests to the API that wait at this server; those to the leader change streams and consumers.
+    /// JetStream API requests pending on this server. On the meta leader they include changes to streams and consumers.
     META_PENDING: u64 = "meta_cluster.pending", reported [(2, 10, 21)];
-    /// Those of them that change something.
+    /// Pending JetStream API requests other than info requests.
     META_PENDING_CHANGES: u64 = "meta_cluster.pending_requests", reported [(2, 14, 0)];
-    /// Whether it tells how long it takes to write down all streams and consumers.
+    /// Whether the server reports statistics of meta snapshots.
     META_SNAPSHOT: () = "meta_cluster.snapshot", reported [(2, 11, 11), (2, 12, 2)];
-    /// Nanoseconds that it took the last time.
+    /// Duration of the last meta snapshot in nanoseconds.
     META_SNAPSHOT_TOOK: u64 = "meta_cluster.snapshot.last_duration" or Zero,
         reported [(2, 11, 11), (2, 12, 2)];
-    /// When that was; the year 1 for never.
+    /// Time of the last meta snapshot; the year 1 for never.
     META_SNAPSHOT_AT: Timestamp = "meta_cluster.snapshot.last_time",
         reported [(2, 11, 11), (2, 12, 2)];
-    /// Level of its API. A stream or consumer states the level that it needs in its metadata.
+    /// JetStream API level. A stream or consumer states the level that it needs in its metadata.
     API_LEVEL: u64 = "api.level" or Zero, introduced [(2, 11, 0)];
-    /// Most consumers of a stream without `max_consumers`; 0 and -1 for no limit.
+    /// Consumer limit of streams that set no `max_consumers`; 0 and -1 for no limit.
     DEFAULT_MAX_CONSUMERS: i64 = "limits.default_max_consumers" or Zero, introduced [(2, 15, 0)];
 }

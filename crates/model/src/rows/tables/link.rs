@@ -8,19 +8,19 @@ use smol_str::SmolStr;
 use crate::rows::column::{columns, types};
 
 types! {
-    /// The connections of a server to the others of its cluster.
+    /// The routes of a server.
     Routing = Routing;
-    /// One of these connections.
+    /// A route.
     Route = Routes;
-    /// The links of a server to other clusters.
+    /// The gateway connections of a server.
     Gateways = Gateways;
-    /// The connection of a server to another cluster.
+    /// An outbound gateway connection.
     OutboundGateway = OutboundGateways;
-    /// An account on such a connection.
+    /// An account on an outbound gateway connection.
     GatewayAccount = GatewayAccounts;
-    /// The leaf connections of a server.
+    /// The leafnode connections of a server.
     LeafList = LeafLists;
-    /// A leaf connection.
+    /// A leafnode connection.
     Leaf = Leafs;
 }
 
@@ -41,23 +41,23 @@ pub mod route {
     columns! { Route:
         /// Id of the connection.
         ID: u64 = "rid";
-        /// Id of the other server.
+        /// Id of the remote server.
         REMOTE_ID: SmolStr = "remote_id";
-        /// Name of the other server.
+        /// Name of the remote server.
         REMOTE_NAME: SmolStr = "remote_name", reported [(2, 9, 16)];
-        /// The account that has this connection for itself; empty for all others.
+        /// The account that is pinned to this route; empty for a pooled route.
         ACCOUNT: SmolStr = "account" or Zero;
-        /// Round trip; 0 if it was not measured yet.
+        /// Round-trip time; 0 if it has not been measured yet.
         RTT: Duration = "rtt", reported [(2, 1, 0)];
-        /// Bytes that wait to be sent.
+        /// Pending bytes.
         PENDING: u64 = "pending_size";
-        /// Address of the other server.
+        /// Address of the remote server.
         IP: SmolStr = "ip" holds Address;
-        /// Its port, which is that of its cluster if this server made the connection.
+        /// Remote port. It is the cluster port of the remote server if this server solicited the route.
         PORT: u64 = "port";
         /// When the route was connected.
         START: Timestamp = "start", reported [(2, 1, 0)];
-        /// Subscriptions of the other server that it carries.
+        /// Subscriptions of the remote server on this route.
         SUBSCRIPTIONS: u64 = "subscriptions";
     }
 }
@@ -67,7 +67,7 @@ pub mod gateways {
     use super::{Gateways, columns};
 
     columns! { Gateways:
-        /// Whether the connections to other clusters are listed.
+        /// Whether the outbound gateway connections are listed.
         LISTED: () = "outbound_gateways" or Zero;
     }
 }
@@ -77,15 +77,15 @@ pub mod outbound {
     use super::{Duration, OutboundGateway, SmolStr, columns};
 
     columns! { OutboundGateway:
-        /// Name of the other cluster.
+        /// Name of the remote gateway.
         NAME: SmolStr = "";
-        /// Whether the configuration names it. Others were found by gossip.
+        /// Whether it is configured, as opposed to discovered through gossip.
         CONFIGURED: bool = "configured";
-        /// Round trip; 0 if it was not measured yet.
+        /// Round-trip time; 0 if it has not been measured yet.
         RTT: Duration = "connection.rtt";
-        /// Bytes that wait to be sent.
+        /// Pending bytes.
         PENDING: u64 = "connection.pending_bytes";
-        /// Id of the server at the other end.
+        /// Id of the remote server.
         REMOTE_ID: SmolStr = "connection.name";
     }
 }
@@ -97,7 +97,7 @@ pub mod interest {
     columns! { GatewayAccount:
         /// Name, or id in operator mode.
         NAME: SmolStr = "name";
-        /// Which messages are sent: `Interest-Only` those with a subscriber, `Optimistic` all until they are refused.
+        /// Interest mode: `Interest-Only` sends messages that have a subscriber, `Optimistic` sends all until told otherwise.
         MODE: SmolStr = "interest_mode" holds Message;
     }
 }
@@ -107,7 +107,7 @@ pub mod leafs {
     use super::{LeafList, columns};
 
     columns! { LeafList:
-        /// How many leaf connections there are.
+        /// Number of leafnode connections.
         COUNT: u64 = "leafnodes" or Zero;
     }
 }
@@ -117,17 +117,17 @@ pub mod leaf {
     use super::{Duration, Leaf, SmolStr, columns};
 
     columns! { Leaf:
-        /// Name of the server at the other end.
+        /// Name of the remote server.
         NAME: SmolStr = "name", reported [(2, 9, 15)];
-        /// Whether this server is the leaf, and the other end its hub.
+        /// Whether this server is the leaf node and the remote server its hub.
         IS_SPOKE: bool = "is_spoke" or Zero, reported [(2, 9, 15)];
-        /// Account that it serves.
+        /// Account that it is bound to.
         ACCOUNT: SmolStr = "account" or Zero;
-        /// Address of the other end.
+        /// Address of the remote server.
         IP: SmolStr = "ip" holds Address;
-        /// Round trip; 0 if it was not measured yet.
+        /// Round-trip time; 0 if it has not been measured yet.
         RTT: Duration = "rtt";
-        /// Subscriptions of the other end.
+        /// Subscriptions of the remote server.
         SUBSCRIPTIONS: u64 = "subscriptions";
         /// Compression in effect.
         COMPRESSION: SmolStr = "compression" or Zero holds Message;

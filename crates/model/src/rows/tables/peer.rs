@@ -5,17 +5,17 @@ use smol_str::SmolStr;
 use crate::rows::column::columns;
 use crate::rows::{Column, Table, TableKind};
 
-/// A table of members, as another member sees them. Only the leader knows their state.
+/// A table of Raft peers, as another peer reports them. Only the leader knows their state.
 pub trait Peer: Table + Sized {
     /// Name of its server.
     const NAME: Column<Self, SmolStr>;
-    /// Whether it is up to date.
+    /// Whether it is current.
     const CURRENT: Column<Self, bool>;
-    /// Whether the leader gave it up.
+    /// Whether the leader reports it as offline.
     const OFFLINE: Column<Self, bool>;
-    /// Nanoseconds since the leader heard from it; 0 for never.
+    /// Nanoseconds since the leader last heard from it; 0 for never.
     const ACTIVE: Column<Self, u64>;
-    /// Raft entries that it is behind.
+    /// Lag in Raft entries.
     const LAG: Column<Self, u64>;
 }
 
@@ -45,13 +45,13 @@ macro_rules! peers {
                 columns! { $table:
                     /// Name of its server.
                     NAME: SmolStr = "name";
-                    /// Whether it is up to date.
+                    /// Whether it is current.
                     CURRENT: bool = "current";
-                    /// Whether the leader gave it up. Servers call a killed member offline only after minutes.
+                    /// Whether the leader reports it as offline. After a server is killed, that can take minutes.
                     OFFLINE: bool = "offline" or Zero;
-                    /// Nanoseconds since the leader heard from it; 0 for never.
+                    /// Nanoseconds since the leader last heard from it; 0 for never.
                     ACTIVE: u64 = "active";
-                    /// Raft entries that it is behind; one can hold thousands of messages.
+                    /// Lag in Raft entries. One entry can hold thousands of messages.
                     LAG: u64 = "lag" or Zero;
                 }
             }

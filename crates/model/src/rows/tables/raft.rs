@@ -11,9 +11,9 @@ types! {
     RaftList = RaftLists;
     /// The Raft groups of an account on one server.
     RaftAccount = RaftAccounts;
-    /// A Raft group, as one of its members sees it.
+    /// A Raft group, as one of its peers reports it.
     RaftGroup = RaftGroups;
-    /// Another member of that group.
+    /// Another peer of that group.
     RaftPeer = RaftPeers;
 }
 
@@ -32,37 +32,37 @@ pub mod group {
     use super::{RaftGroup, SmolStr, Timestamp, columns};
 
     columns! { RaftGroup:
-        /// Name; `_meta_` for the group that places streams and consumers.
+        /// Name; `_meta_` for the meta group.
         GROUP: SmolStr = "";
-        /// How many members it has, whether they answer or not.
+        /// Number of peers, including offline ones.
         SIZE: u64 = "size";
-        /// How many of them have to agree.
+        /// Number of peers that a quorum needs.
         QUORUM: u64 = "quorum_needed";
-        /// The last entry of its log on this server; 0 until there was a first leader.
+        /// Index of the last log entry on this server; 0 until the first leader is elected.
         LAST_ENTRY: u64 = "pindex";
-        /// Since when this server leads it; only the leader tells it.
+        /// When this server became the leader. Only the leader reports it.
         LEADER_SINCE: Timestamp = "leader_since", reported [(2, 11, 9)];
         /// Role of this server: `LEADER`, `FOLLOWER`, `CANDIDATE` or `CLOSED`.
         STATE: SmolStr = "state" holds Message;
         /// Id of the leader that this server knows; empty for none.
         LEADER: SmolStr = "leader" or Zero holds Peer;
-        /// The last entry that a quorum has stored.
+        /// Index of the last committed entry.
         COMMITTED: u64 = "committed";
-        /// The last entry that this server has applied.
+        /// Index of the last entry that this server has applied.
         APPLIED: u64 = "applied";
-        /// Whether this server is fetching entries that it missed.
+        /// Whether this server is catching up.
         CATCHING_UP: bool = "catching_up" or Zero;
-        /// Proposals that wait to be replicated.
+        /// Length of the proposal queue.
         QUEUED_PROPOSALS: u64 = "ipq_proposal_len";
-        /// Entries of the leader that wait to be stored.
+        /// Length of the queue of append entries from the leader.
         QUEUED_ENTRIES: u64 = "ipq_entry_len";
-        /// Responses of followers that wait to be processed.
+        /// Length of the queue of responses from followers.
         QUEUED_RESPONSES: u64 = "ipq_resp_len";
-        /// Committed entries that wait to be applied.
+        /// Length of the apply queue.
         QUEUED_APPLIES: u64 = "ipq_apply_len";
         /// How often this server has found itself overrun.
         OVERRUNS: u64 = "overrun_count" or Zero, introduced [(2, 14, 0)];
-        /// Bytes of its log on this server.
+        /// Size of its write-ahead log on this server, in bytes.
         WAL_BYTES: u64 = "wal.bytes";
     }
 }
@@ -72,7 +72,7 @@ pub mod peer {
     use super::{RaftPeer, SmolStr, columns};
 
     columns! { RaftPeer:
-        /// Id, which is made from the name.
+        /// Peer id, which is derived from the server name.
         ID: SmolStr = "" holds Peer;
         /// Name of its server.
         MEMBER: SmolStr = "name";

@@ -18,68 +18,68 @@ columns! { Server:
     START: Timestamp = "start";
     /// The server's clock.
     NOW: Timestamp = "now";
-    /// Percent of one core over the last second.
+    /// CPU usage over the last second, in percent of one core.
     CPU: f64 = "cpu";
-    /// Processors that the process may use. It follows the limit of a container.
+    /// `GOMAXPROCS`, which follows the CPU limit of a container.
     PROCESSORS: u64 = "gomaxprocs", reported [(2, 1, 6)];
-    /// Processors of the machine.
+    /// CPU cores of the machine.
     CORES: u64 = "cores";
-    /// Memory of the process in bytes.
+    /// Resident memory of the process in bytes.
     MEMORY: u64 = "mem";
-    /// Memory below which the Go runtime tries to stay; 0 if none is set.
+    /// `GOMEMLIMIT` in bytes; 0 if it is not set.
     MEMORY_LIMIT: u64 = "gomemlimit" or Zero is Setting, reported [(2, 10, 28), (2, 11, 2)];
     /// Client connections.
     CONNECTIONS: u64 = "connections";
-    /// Most client connections. -1 means none at all since 2.12.5 and 2.14.0, and no limit before.
+    /// Maximum number of client connections. -1 allows none since 2.12.5 and 2.14.0, and meant no limit before.
     MAX_CONNECTIONS: i64 = "max_connections" is Setting;
     /// Client connections since the start of the process.
     TOTAL_CONNECTIONS: u64 = "total_connections" is Counter;
-    /// Most bytes that may wait for one client. It is cut off when they are reached.
+    /// Maximum pending bytes per client. A client that exceeds it is disconnected as a slow consumer.
     MAX_PENDING: u64 = "max_pending" is Setting;
     /// Subscriptions.
     SUBSCRIPTIONS: u64 = "subscriptions";
-    /// Clients and links that were cut off because they read too slowly.
+    /// Slow consumers of all kinds: clients, routes, gateways and leaf nodes.
     SLOW_CONSUMERS: u64 = "slow_consumers" or Zero is Counter;
-    /// Those that were clients.
+    /// Slow consumers that were clients.
     SLOW_CLIENTS: u64 = "slow_consumer_stats.clients" or Zero is Counter,
         reported [(2, 10, 0)];
-    /// Those that were routes.
+    /// Slow consumers that were routes.
     SLOW_ROUTES: u64 = "slow_consumer_stats.routes" or Zero is Counter, reported [(2, 10, 0)];
-    /// Those that were connections to other clusters.
+    /// Slow consumers that were gateways.
     SLOW_GATEWAYS: u64 = "slow_consumer_stats.gateways" or Zero is Counter,
         reported [(2, 10, 0)];
-    /// Those that were leaf connections.
+    /// Slow consumers that were leaf nodes.
     SLOW_LEAFS: u64 = "slow_consumer_stats.leafs" or Zero is Counter, reported [(2, 10, 0)];
-    /// Connections that were closed because the other end did not answer pings.
+    /// Stale connections, which were closed after unanswered pings.
     STALE_CONNECTIONS: u64 = "stale_connections" is Counter, reported [(2, 12, 0)];
-    /// Those that were clients.
+    /// Stale connections that were clients.
     STALE_CLIENTS: u64 = "stale_connection_stats.clients" or Zero is Counter, reported [(2, 12, 0)];
-    /// Those that were routes.
+    /// Stale connections that were routes.
     STALE_ROUTES: u64 = "stale_connection_stats.routes" or Zero is Counter, reported [(2, 12, 0)];
-    /// Those that were connections to other clusters.
+    /// Stale connections that were gateways.
     STALE_GATEWAYS: u64 = "stale_connection_stats.gateways" or Zero is Counter,
         reported [(2, 12, 0)];
-    /// Those that were leaf connections.
+    /// Stale connections that were leaf nodes.
     STALE_LEAFS: u64 = "stale_connection_stats.leafs" or Zero is Counter, reported [(2, 12, 0)];
-    /// How often a producer was held back because a client read too slowly.
+    /// How often a publisher was stalled by a slow subscriber.
     STALLED_CLIENTS: u64 = "stalled_clients" is Counter, reported [(2, 12, 0)];
-    /// How often an operation on files had to wait, because too many ran at once.
+    /// How often a disk operation had to wait for a free I/O slot.
     DISK_WAITS: u64 = "disk_io_wait_stats.waits" is Counter, reported [(2, 12, 14), (2, 14, 4)];
-    /// Nanoseconds that they waited together.
+    /// Total wait time of disk operations in nanoseconds.
     DISK_WAIT_TIME: u64 = "disk_io_wait_stats.wait_time" or Zero is Counter,
         reported [(2, 12, 14), (2, 14, 4)];
-    /// Nanoseconds that the longest of them waited.
+    /// Longest wait of a disk operation in nanoseconds.
     DISK_LONGEST_WAIT: u64 = "disk_io_wait_stats.max_wait_time" or Zero,
         reported [(2, 12, 14), (2, 14, 4)];
-    /// Whether clients have to log in.
+    /// Whether clients have to authenticate.
     AUTH_REQUIRED: bool = "auth_required" or Zero is Setting;
-    /// Whether clients need a certificate.
+    /// Whether clients have to present a TLS certificate.
     TLS_VERIFY: bool = "tls_verify" or Zero is Setting;
     /// Address on which clients are accepted.
     HOST: SmolStr = "host" is Setting holds Address;
-    /// The user as whom MQTT clients without a login are let in.
+    /// The `no_auth_user` for MQTT clients.
     MQTT_NO_AUTH_USER: SmolStr = "mqtt.no_auth_user" or Zero is Setting holds User, reported [(2, 8, 0)];
-    /// The user as whom websocket clients without a login are let in.
+    /// The `no_auth_user` for WebSocket clients.
     WEBSOCKET_NO_AUTH_USER: SmolStr = "websocket.no_auth_user" or Zero is Setting holds User,
         reported [(2, 8, 0)];
     /// When the configuration was loaded.
@@ -90,67 +90,67 @@ columns! { Server:
     NAME: SmolStr = "server_name" is Setting, reported [(2, 1, 2)];
     /// Name of the cluster.
     CLUSTER: SmolStr = "cluster.name" or Zero is Setting;
-    /// Connections to each other server of the cluster, over which accounts are spread.
+    /// Size of the route pool to each peer.
     POOL_SIZE: u64 = "cluster.pool_size" or Zero is Setting, introduced [(2, 10, 0)];
-    /// The clusters that the configuration names as gateways.
+    /// Names of the configured gateways.
     GATEWAYS: Names = "gateway.gateways" or Zero is Setting;
-    /// Name of the own cluster among the gateways.
+    /// Gateway name of this server's cluster.
     GATEWAY: SmolStr = "gateway.name" or Zero is Setting;
-    /// Whether clusters that the configuration does not name are turned away.
+    /// Whether connections from gateways that are not configured are rejected.
     REJECT_UNKNOWN: bool = "gateway.reject_unknown" or Zero is Setting;
-    /// Whether JetStream runs.
+    /// Whether JetStream is enabled.
     JETSTREAM: () = "jetstream.config";
     /// JetStream domain.
     JS_DOMAIN: SmolStr = "jetstream.config.domain" or Zero is Setting;
     /// Bytes that memory streams use.
     JS_MEMORY: u64 = "jetstream.stats.memory";
-    /// Most bytes that memory streams may use.
+    /// `max_memory_store` in bytes.
     JS_MAX_MEMORY: i64 = "jetstream.config.max_memory" is Setting;
     /// Bytes that file streams use.
     JS_STORAGE: u64 = "jetstream.stats.storage";
-    /// Bytes that streams with a limit were promised on disk.
+    /// Bytes of file storage that its streams reserve with `max_bytes`.
     JS_RESERVED_STORAGE: u64 = "jetstream.stats.reserved_storage", reported [(2, 6, 0)];
-    /// Most bytes that file streams may use.
+    /// `max_file_store` in bytes.
     JS_MAX_STORAGE: i64 = "jetstream.config.max_storage" is Setting;
-    /// Requests to the API of JetStream that it answered: create, list, look up. Not publishing, nor reading.
+    /// JetStream API requests, such as create, list and info. Publishing and consuming do not count.
     JS_API_TOTAL: u64 = "jetstream.stats.api.total" is Counter;
-    /// Those of them that failed.
+    /// JetStream API requests that failed.
     JS_API_ERRORS: u64 = "jetstream.stats.api.errors" is Counter;
-    /// Requests to the API of JetStream that wait.
+    /// JetStream API requests in flight.
     JS_API_INFLIGHT: u64 = "jetstream.stats.api.inflight" or Zero, reported [(2, 7, 0)];
-    /// Name of the server that leads the meta group.
+    /// Name of the meta leader.
     JS_META_LEADER: SmolStr = "jetstream.meta.leader", reported [(2, 3, 0)];
-    /// Requests to the API of JetStream that wait.
+    /// JetStream API requests pending on this server.
     JS_META_PENDING: u64 = "jetstream.meta.pending", reported [(2, 10, 21)];
-    /// Raft groups with a member here, the meta group included.
+    /// HA assets: Raft groups with a peer on this server, including the meta group.
     HA_ASSETS: u64 = "jetstream.stats.ha_assets", reported [(2, 7, 3)];
-    /// Most Raft groups; 0 for no limit.
+    /// Maximum number of HA assets; 0 for no limit.
     MAX_HA_ASSETS: u64 = "jetstream.limits.max_ha_assets" or Zero is Setting, reported [(2, 11, 0)];
-    /// When the certificate for clients ends.
+    /// When the TLS certificate for clients expires.
     CERT_CLIENTS: Timestamp = "tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
-    /// When the certificate for routes ends.
+    /// When the TLS certificate for routes expires.
     CERT_CLUSTER: Timestamp = "cluster.tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
-    /// When the certificate for gateways ends.
+    /// When the TLS certificate for gateways expires.
     CERT_GATEWAY: Timestamp = "gateway.tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
-    /// When the certificate for leaf nodes ends.
+    /// When the TLS certificate for leaf nodes expires.
     CERT_LEAF: Timestamp = "leaf.tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
-    /// When the certificate for MQTT clients ends.
+    /// When the TLS certificate for MQTT clients expires.
     CERT_MQTT: Timestamp = "mqtt.tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
-    /// When the certificate for websocket clients ends.
+    /// When the TLS certificate for WebSocket clients expires.
     CERT_WEBSOCKET: Timestamp = "websocket.tls_cert_not_after", reported [(2, 11, 12), (2, 12, 4)];
     /// Whether clients have to use TLS.
     TLS_REQUIRED: bool = "tls_required" or Zero is Setting;
     /// Whether routes use TLS.
     TLS_CLUSTER: bool = "cluster.tls_required" or Zero is Setting, reported [(2, 2, 0)];
-    /// Whether connections to other clusters use TLS.
+    /// Whether gateway connections use TLS.
     TLS_GATEWAY: bool = "gateway.tls_required" or Zero is Setting, reported [(2, 2, 0)];
-    /// Whether leaf connections have to use TLS.
+    /// Whether leafnode connections have to use TLS.
     TLS_LEAF: bool = "leaf.tls_required" or Zero is Setting, reported [(2, 2, 0)];
     /// Its version.
     VERSION: SmolStr = "version" holds Version;
     /// The release of Go that built it.
     GO: SmolStr = "go" holds Version;
-    /// Most bytes of one message.
+    /// Maximum payload in bytes.
     MAX_PAYLOAD: u64 = "max_payload";
     /// Monitoring port; 0 for none.
     HTTP_PORT: i64 = "http_port" or Zero;

@@ -11,11 +11,11 @@ types! {
     Account = Accounts;
     /// A replica of a stream.
     Stream = Streams;
-    /// A stream from which another one gathers, as a replica of that one sees it.
+    /// A source of a stream.
     Source = Sources;
     /// A replica of a consumer.
     Consumer = Consumers;
-    /// A group of clients of a consumer.
+    /// A priority group of a consumer.
     PriorityGroup = PriorityGroups;
 }
 
@@ -28,14 +28,14 @@ pub mod account {
         ID: SmolStr = "id";
         /// Name.
         NAME: SmolStr = "name";
-        /// Most bytes that its streams may take on disk, over all replicas; 18446744073709551615 for no
+        /// File storage limit in bytes, across all replicas; 18446744073709551615 for no
         /// limit. 0 if it may not use file storage, or if its limits are tiered (see `account-details`).
         MAX_STORAGE: u64 = "reserved_storage", reported [(2, 6, 0)];
-        /// The same for memory.
+        /// Memory storage limit in bytes, with the same special values as `max_storage`.
         MAX_MEMORY: u64 = "reserved_memory", reported [(2, 6, 0)];
-        /// Bytes that its streams take on disk, over all servers and replicas.
+        /// File storage used by its streams in bytes, across all servers and replicas.
         STORAGE: u64 = "storage";
-        /// Bytes that its streams take in memory, over all servers and replicas.
+        /// Memory storage used by its streams in bytes, across all servers and replicas.
         MEMORY: u64 = "memory";
     }
 }
@@ -47,15 +47,15 @@ pub mod source {
     columns! { Source:
         /// Name.
         NAME: SmolStr = "name";
-        /// Messages that were left to take when the last one came.
+        /// Lag in messages, as of the last message received.
         LAG: u64 = "lag";
-        /// Nanoseconds since its last word, which comes every second; -1 for never.
+        /// Nanoseconds since the last message or heartbeat, which is sent every second; -1 for never.
         ACTIVE: i64 = "active";
         /// Why it cannot be reached.
         ERROR: SmolStr = "error.description" or Zero holds Message;
-        /// The subject that is taken from it; empty for all.
+        /// Filter subject; empty for all subjects.
         FILTER: SmolStr = "filter_subject" or Zero;
-        /// Whether only some subjects are taken, or renamed.
+        /// Whether it has subject transforms.
         TRANSFORMS: () = "subject_transforms";
         /// Whether it is in another domain or account.
         EXTERNAL: () = "external";
@@ -65,123 +65,123 @@ pub mod source {
 columns! { Stream:
     /// Name.
     NAME: SmolStr = "name";
-    /// When it was created. Another time means another stream.
+    /// When it was created. A different time means that the stream was recreated.
     CREATED: Timestamp = "created", reported [(2, 9, 7)];
     /// Cluster of its servers.
     CLUSTER: SmolStr = "cluster.name";
-    /// Raft group, as its members name it. A member that has not joined yet has none.
+    /// Name of its Raft group. A peer that has not joined yet reports none.
     GROUP: SmolStr = "cluster.raft_group", reported [(2, 10, 4)];
-    /// Raft group, also of a stream with one replica.
+    /// Name of its Raft group, also reported for R1 streams.
     RAFT_GROUP: SmolStr = "stream_raft_group", reported [(2, 9, 15)];
-    /// Name of the server that leads.
+    /// Name of the leader.
     LEADER: SmolStr = "cluster.leader";
-    /// Since when it leads. Only the leader reports it.
+    /// When the leader was elected. Only the leader reports it.
     LEADER_SINCE: Timestamp = "cluster.leader_since", reported [(2, 11, 9)];
     /// Messages.
     MESSAGES: u64 = "state.messages";
-    /// Their bytes.
+    /// Size of the messages in bytes.
     BYTES: u64 = "state.bytes";
     /// First sequence.
     FIRST_SEQ: u64 = "state.first_seq";
     /// Last sequence.
     LAST_SEQ: u64 = "state.last_seq";
-    /// When the first message came.
+    /// Timestamp of the first message.
     FIRST_TS: Timestamp = "state.first_ts";
-    /// When the last message came; the year 1 for never.
+    /// Timestamp of the last message; the year 1 if there never was one.
     LAST_TS: Timestamp = "state.last_ts";
-    /// Different subjects among its messages.
+    /// Number of unique subjects.
     SUBJECT_COUNT: u64 = "state.num_subjects" or Zero, reported [(2, 7, 2)];
     /// Consumers with a replica on this server.
     CONSUMERS: u64 = "state.consumer_count";
-    /// Messages of its origin that a mirror had left to take when the last one came.
+    /// Lag of a mirror in messages, as of the last message received.
     MIRROR_LAG: u64 = "mirror.lag", reported [(2, 7, 1)];
-    /// Nanoseconds since a mirror had the last word of its origin, which comes every second; -1 for never.
+    /// Nanoseconds since a mirror last received a message or heartbeat, which is sent every second; -1 for never.
     MIRROR_ACTIVE: i64 = "mirror.active", reported [(2, 7, 1)];
     /// Why a mirror cannot reach its origin.
     MIRROR_ERROR: SmolStr = "mirror.error.description" or Zero holds Message, reported [(2, 7, 1)];
     /// Subjects that it stores.
     SUBJECTS: Names = "config.subjects" or Zero is Setting;
-    /// When messages are deleted: `limits`, `interest` or `workqueue`.
+    /// Retention policy: `limits`, `interest` or `workqueue`.
     RETENTION: SmolStr = "config.retention" is Setting holds Message;
-    /// Where messages are kept: `file` or `memory`.
+    /// Storage type: `file` or `memory`.
     STORAGE: SmolStr = "config.storage" is Setting holds Message;
-    /// What happens at a limit: `old` deletes messages, `new` refuses them.
+    /// Discard policy: at a limit, `old` deletes the oldest messages and `new` rejects new ones.
     DISCARD: SmolStr = "config.discard" is Setting holds Message;
-    /// How many replicas it should have.
+    /// Number of replicas.
     REPLICAS: u64 = "config.num_replicas" is Setting;
-    /// Most consumers; -1 for no limit.
+    /// Maximum number of consumers; -1 for no limit.
     MAX_CONSUMERS: i64 = "config.max_consumers" is Setting;
-    /// Most messages; -1 for no limit.
+    /// Maximum number of messages; -1 for no limit.
     MAX_MSGS: i64 = "config.max_msgs" is Setting;
-    /// Most bytes; -1 for no limit.
+    /// Maximum size in bytes; -1 for no limit.
     MAX_BYTES: i64 = "config.max_bytes" is Setting;
-    /// Nanoseconds that a message is kept; 0 for no limit.
+    /// Maximum age of a message in nanoseconds; 0 for no limit.
     MAX_AGE: u64 = "config.max_age" or Zero is Setting;
-    /// Most messages of one subject; -1 for no limit.
+    /// Maximum number of messages per subject; -1 for no limit.
     MAX_MSGS_PER_SUBJECT: i64 = "config.max_msgs_per_subject" is Setting;
-    /// Most bytes of one message; -1 for no limit.
+    /// Maximum message size in bytes; -1 for no limit.
     MAX_MSG_SIZE: i64 = "config.max_msg_size" is Setting;
-    /// Nanoseconds in which a repeated message is recognised.
+    /// Duplicate window in nanoseconds.
     DUPLICATE_WINDOW: u64 = "config.duplicate_window" or Zero is Setting;
-    /// The stream that it copies.
+    /// The stream that it mirrors.
     MIRROR: SmolStr = "config.mirror.name" or Zero is Setting;
-    /// The subject that a mirror takes of its origin; empty for all.
+    /// Filter subject of a mirror; empty for all subjects.
     MIRROR_FILTER: SmolStr = "config.mirror.filter_subject" or Zero is Setting;
-    /// Whether a mirror takes some subjects only, or renames them.
+    /// Whether a mirror has subject transforms.
     MIRROR_TRANSFORMS: () = "config.mirror.subject_transforms";
-    /// Where a mirror reaches an origin of another domain or account.
+    /// API prefix through which a mirror reaches an origin in another domain or account.
     MIRROR_API: SmolStr = "config.mirror.external.api" or Zero is Setting;
-    /// The streams that it gathers from.
+    /// Names of its sources.
     SOURCES: Names = "config.sources" or Zero is Setting;
-    /// Cluster in which it was asked to be.
+    /// Placement cluster.
     PLACEMENT: SmolStr = "config.placement.cluster" or Zero is Setting;
-    /// Tags that its servers must have.
+    /// Placement tags.
     TAGS: Names = "config.placement.tags" or Zero is Setting;
     /// Compression: `none` or `s2`.
     COMPRESSION: SmolStr = "config.compression" or Zero is Setting holds Message;
-    /// Whether nothing can be changed any more.
+    /// Whether it is sealed.
     SEALED: bool = "config.sealed" or Zero is Setting;
-    /// Whether publishers get no answer.
+    /// Whether publish acknowledgements are disabled.
     NO_ACK: bool = "config.no_ack" or Zero is Setting;
-    /// Whether every replica answers requests for single messages.
+    /// Whether every replica answers direct get requests.
     ALLOW_DIRECT: bool = "config.allow_direct" or Zero is Setting;
-    /// Whether a mirror answers requests for single messages of its source.
+    /// Whether a mirror answers direct get requests for its origin.
     MIRROR_DIRECT: bool = "config.mirror_direct" or Zero is Setting;
     /// Whether messages cannot be deleted by clients.
     DENY_DELETE: bool = "config.deny_delete" or Zero is Setting;
     /// Whether clients cannot purge it.
     DENY_PURGE: bool = "config.deny_purge" or Zero is Setting;
-    /// Whether a message may replace all before it.
+    /// Whether rollup headers are allowed.
     ALLOW_ROLLUP: bool = "config.allow_rollup_hdrs" or Zero is Setting;
-    /// Whether a message may say how long it is kept.
+    /// Whether per-message TTLs are allowed.
     ALLOW_MSG_TTL: bool = "config.allow_msg_ttl" or Zero is Setting, introduced [(2, 11, 0)];
-    /// Text for people.
+    /// Description.
     DESCRIPTION: SmolStr = "config.description" or Zero is Setting holds Prose;
-    /// The subject to which stored messages are published again.
+    /// Destination subject of `republish`.
     REPUBLISH: SmolStr = "config.republish.dest" or Zero is Setting;
-    /// The subject under which messages are stored.
+    /// Destination of its subject transform.
     TRANSFORM: SmolStr = "config.subject_transform.dest" or Zero is Setting;
-    /// Nanoseconds after which unused consumers are deleted; 0 for no limit.
+    /// Default and maximum `inactive_threshold` of its consumers in nanoseconds; 0 for no limit.
     CONSUMER_INACTIVE: u64 = "config.consumer_limits.inactive_threshold" or Zero is Setting;
-    /// Most unacknowledged messages of a consumer; 0 for no limit.
+    /// Default and maximum `max_ack_pending` of its consumers; 0 for no limit.
     CONSUMER_ACK_PENDING: u64 = "config.consumer_limits.max_ack_pending" or Zero is Setting;
-    /// Nanoseconds that a marker of a deleted message is kept.
+    /// TTL of subject delete markers in nanoseconds.
     MARKER_TTL: u64 = "config.subject_delete_marker_ttl" or Zero is Setting,
         introduced [(2, 11, 0)];
-    /// Whether messages are refused at the limit of their subject.
+    /// Whether new messages are rejected at `max_msgs_per_subject`.
     DISCARD_PER_SUBJECT: bool = "config.discard_new_per_subject" or Zero is Setting;
     /// Whether messages are counters.
     ALLOW_COUNTER: bool = "config.allow_msg_counter" or Zero is Setting, introduced [(2, 12, 0)];
-    /// Whether several messages can be stored at once.
+    /// Whether atomic batch publishing is allowed.
     ALLOW_ATOMIC: bool = "config.allow_atomic" or Zero is Setting, introduced [(2, 12, 0)];
-    /// Whether messages can be sent in batches.
+    /// Whether fast batch publishing is allowed.
     ALLOW_BATCHED: bool = "config.allow_batched" or Zero is Setting, introduced [(2, 14, 0)];
-    /// Whether messages are written to disk at once.
+    /// Persist mode: `default` or `async`.
     PERSIST_MODE: SmolStr = "config.persist_mode" or Zero is Setting holds Message, introduced [(2, 12, 0)];
-    /// Whether messages can be stored later.
+    /// Whether message schedules are allowed.
     ALLOW_SCHEDULES: bool = "config.allow_msg_schedules" or Zero is Setting,
         introduced [(2, 12, 0)];
-    /// Texts that its owner attached.
+    /// Metadata.
     METADATA: Labels = "config.metadata" or Zero is Setting;
     /// Whether it is being scaled or moved to other servers.
     MIGRATING: () = "cluster.desired", reported [(2, 15, 0)];
@@ -194,65 +194,65 @@ pub mod consumer {
     columns! { Consumer:
         /// Name.
         NAME: SmolStr = "name";
-        /// When it was created. Another time means another consumer.
+        /// When it was created. A different time means that the consumer was recreated.
         CREATED: Timestamp = "created";
         /// The server's clock.
         NOW: Timestamp = "ts", reported [(2, 10, 0)];
-        /// Raft group, as its members name it. One replica has none, nor has a member that has not joined yet.
+        /// Name of its Raft group. An R1 consumer reports none, nor does a peer that has not joined yet.
         GROUP: SmolStr = "cluster.raft_group", reported [(2, 10, 4)];
-        /// Name of the server that leads.
+        /// Name of the leader.
         LEADER: SmolStr = "cluster.leader";
-        /// Since when it leads. Only the leader reports it.
+        /// When the leader was elected. Only the leader reports it.
         LEADER_SINCE: Timestamp = "cluster.leader_since", reported [(2, 11, 9)];
-        /// How many replicas it should have; 0 for as many as its stream.
+        /// Number of replicas; 0 inherits that of the stream.
         REPLICAS: u64 = "config.num_replicas" or Zero is Setting;
-        /// The subject that it takes; empty for all.
+        /// Filter subject; empty for all subjects.
         FILTER: SmolStr = "config.filter_subject" or Zero is Setting;
-        /// The subjects that it takes, if there are several.
+        /// Filter subjects, if there are several.
         FILTERS: Names = "config.filter_subjects" or Zero is Setting;
-        /// Deliveries so far.
+        /// Consumer sequence of the last delivery.
         DELIVERED: u64 = "delivered.consumer_seq";
-        /// Sequence of the last message that it delivered.
+        /// Stream sequence of the last delivered message.
         DELIVERED_SEQ: u64 = "delivered.stream_seq";
-        /// When it last delivered. The leader forgets it with a restart.
+        /// Time of the last delivery. It is lost when the leader restarts.
         DELIVERED_AT: Timestamp = "delivered.last_active", reported [(2, 4, 0)];
-        /// Deliveries up to which all are acknowledged.
+        /// Consumer sequence of the ack floor.
         ACKED: u64 = "ack_floor.consumer_seq";
-        /// When the last one was acknowledged. The leader forgets it with a restart.
+        /// Time of the last ack. It is lost when the leader restarts.
         ACKED_AT: Timestamp = "ack_floor.last_active", reported [(2, 4, 0)];
-        /// Messages that were delivered and wait for their acknowledgement.
+        /// Outstanding acks.
         ACK_PENDING: u64 = "num_ack_pending";
-        /// Messages that are being delivered again at this moment.
+        /// Redelivered messages that are not yet acknowledged.
         REDELIVERED: u64 = "num_redelivered";
-        /// Messages that wait.
+        /// Unprocessed messages.
         PENDING: u64 = "num_pending";
-        /// Clients that wait for a message.
+        /// Waiting pull requests.
         WAITING: u64 = "num_waiting" or Zero;
-        /// Whether a client is subscribed to it.
+        /// Whether a push consumer has a subscriber.
         PUSH_BOUND: bool = "push_bound" or Zero, reported [(2, 4, 0)];
-        /// Whether its owner paused it.
+        /// Whether it is paused.
         PAUSED: bool = "paused" or Zero, introduced [(2, 11, 0)];
-        /// Most messages that may wait for their acknowledgement; 0 and -1 for no limit.
+        /// Maximum number of outstanding acks; 0 and -1 for no limit.
         MAX_ACK_PENDING: i64 = "config.max_ack_pending" or Zero is Setting;
-        /// Most bits per second; 0 for no limit.
+        /// Rate limit in bits per second; 0 for no limit.
         RATE_LIMIT: u64 = "config.rate_limit_bps" or Zero is Setting;
-        /// How fast it delivers old messages: `instant`, or `original` for as they came.
+        /// Replay policy: `instant` or `original`.
         REPLAY: SmolStr = "config.replay_policy" is Setting holds Message;
-        /// Which clients come first: `overflow`, `pinned_client` or `prioritized`.
+        /// Priority policy: `overflow`, `pinned_client` or `prioritized`.
         PRIORITY: SmolStr = "config.priority_policy" or Zero is Setting holds Message, introduced [(2, 11, 0)];
-        /// Texts that its owner attached.
+        /// Metadata.
         METADATA: Labels = "config.metadata" or Zero is Setting;
-        /// Sequence of the stream up to which all messages are acknowledged.
+        /// Stream sequence of the ack floor.
         ACKED_SEQ: u64 = "ack_floor.stream_seq";
         /// Its durable name; empty if it is ephemeral.
         DURABLE: SmolStr = "config.durable_name" or Zero is Setting;
-        /// The subject to which it pushes; empty for a pull consumer.
+        /// Deliver subject; empty for a pull consumer.
         DELIVER_SUBJECT: SmolStr = "config.deliver_subject" or Zero is Setting;
-        /// What clients acknowledge: `explicit`, `all` or `none`.
+        /// Ack policy: `explicit`, `all` or `none`.
         ACK_POLICY: SmolStr = "config.ack_policy" is Setting holds Message;
         /// Nanoseconds after which an unacknowledged message is redelivered.
         ACK_WAIT: u64 = "config.ack_wait" or Zero is Setting;
-        /// Most deliveries of one message; 0 and -1 for no limit.
+        /// Maximum number of deliveries of a message; 0 and -1 for no limit.
         MAX_DELIVER: i64 = "config.max_deliver" or Zero is Setting;
     }
 }
@@ -264,7 +264,7 @@ pub mod priority {
     columns! { PriorityGroup:
         /// Name.
         NAME: SmolStr = "group", introduced [(2, 11, 0)];
-        /// The client that gets all messages as long as it answers.
+        /// Id of the pinned client.
         PINNED: SmolStr = "pinned_client_id" or Zero, introduced [(2, 11, 0)];
     }
 }

@@ -55,6 +55,6 @@ fn in_words(cell: &Cell, count: usize) -> String {
     let Cell { folder, theirs, ours, .. } = cell;
     let (code, outcome, word) = (theirs.check.code(), theirs.outcome, ours.word());
     format!(
-        "Answers: {count}, such as {outcome} for `{code}` in `{folder}`, which is {word} here.\n\n"
+        "Results affected: {count}. For example, `{code}` in `{folder}` is {outcome} there and {word} here.\n\n"
     )
 }

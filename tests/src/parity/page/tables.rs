@@ -105,15 +105,16 @@ pub(super) fn questions(cells: &[&Cell], reasons: &[Reason]) -> String {
             others.into_iter().collect::<Vec<_>>().join(", "),
         ]
     });
-    table(&["question", "checks here", "same answer", "else"], rows)
+    table(&["`nats audit analyze`", "Hindsight", "same result", "causes of differences"], rows)
 }
 
 /// One sign for each answer about each archive.
 pub(super) fn folders(folders: &[Folder], reasons: &[Reason]) -> String {
     let codes = folders.first().into_iter().flat_map(|folder| folder.of_archive(0));
     let codes: Vec<&str> = codes.map(|cell| cell.theirs.check.code()).collect();
-    let mut text =
-        format!("```text\n{:34}{}\n{:34}{}\n", "", families(&codes), "", numbers(&codes));
+    let width = folders.iter().map(|folder| folder.name.len()).max().unwrap_or_default() + 1;
+    let indent = " ".repeat(width + 4);
+    let mut text = format!("```text\n{indent}{}\n{indent}{}\n", families(&codes), numbers(&codes));
     for folder in folders {
         let lines: Vec<String> = (0..folder.archives)
             .map(|epoch| {
@@ -125,7 +126,7 @@ pub(super) fn folders(folders: &[Folder], reasons: &[Reason]) -> String {
         for alike in lines.chunk_by(|a, b| a == b) {
             let last = from + alike.len() - 1;
             let which = if last > from { format!("{from}-{last}") } else { from.to_string() };
-            let _ = writeln!(text, "{:30}{which:<4}{}", folder.name, alike[0]);
+            let _ = writeln!(text, "{:width$}{which:<4}{}", folder.name, alike[0]);
             from = last + 1;
         }
     }

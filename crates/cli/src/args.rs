@@ -35,18 +35,21 @@ Examples:
 /// The variable that names a folder of checks, for programs that call us.
 pub(crate) const OWN_CHECKS: &str = "HINDSIGHT_OWN_CHECKS";
 
+/// Without a heading of their own, the global options are listed between those of a command.
+const GLOBAL: &str = "Global options";
+
 /// Finds out from recordings what was wrong with a NATS system, since when, and how sure that is.
 #[derive(Debug, Parser)]
 #[command(name = "hindsight", version, after_help = EXAMPLES, max_term_width = 100)]
 pub(crate) struct Cli {
     /// When to use colour.
-    #[arg(long, global = true, value_enum, default_value_t, value_name = "WHEN")]
+    #[arg(long, global = true, help_heading = GLOBAL, value_enum, default_value_t, value_name = "WHEN")]
     pub(crate) color: Color,
     /// Judge with the checks in this folder, too: a .toml file for each.
-    #[arg(long, global = true, value_name = "DIR", env = OWN_CHECKS, hide_env = true)]
+    #[arg(long, global = true, help_heading = GLOBAL, value_name = "DIR", env = OWN_CHECKS, hide_env = true)]
     pub(crate) own_checks: Option<PathBuf>,
     /// Take advisories, support dates and known defects from this file. `hindsight releases` prints the built-in one.
-    #[arg(long, global = true, value_name = "FILE")]
+    #[arg(long, global = true, help_heading = GLOBAL, value_name = "FILE")]
     pub(crate) releases: Option<PathBuf>,
     #[command(subcommand)]
     pub(crate) command: Command,

@@ -1,6 +1,8 @@
 //! Names from before 0.1.0, kept as deprecated aliases. Each module here is re-exported by the
 //! public module of the same name.
 
+#![expect(missing_docs, reason = "the deprecation note of each alias names what it stands for")]
+
 use std::io;
 
 use crate::container::{CompactEntries, Container, Kind, Reader};

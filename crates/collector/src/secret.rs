@@ -10,6 +10,7 @@ use std::fmt;
 pub struct Secret(String);
 
 impl Secret {
+    /// Wraps a text, which `Debug` then hides.
     pub fn new(text: impl Into<String>) -> Self {
         Self(text.into())
     }

@@ -22,6 +22,7 @@ pub enum Profile {
 
 /// Why an endpoint cannot be switched on or off.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[expect(missing_docs, reason = "the message of each variant explains it and its fields")]
 pub enum SelectionError {
     /// There is no such endpoint.
     #[error("there is no endpoint {name:?}; choose from {}", switchable())]
@@ -67,6 +68,7 @@ fn switchable() -> String {
     all.map(Endpoint::as_str).collect::<Vec<_>>().join(", ")
 }
 
+/// The endpoints that an epoch records.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Selection {
     endpoints: BTreeSet<Endpoint>,

@@ -11,6 +11,7 @@ use crate::record::Output;
 use crate::retention::Keep;
 use crate::selection::Selection;
 
+/// What a run of the collector records, and how.
 #[derive(Clone, Debug)]
 pub struct Settings {
     /// Connections to make. The system connection comes first, if there is one.
@@ -33,6 +34,7 @@ pub struct Settings {
     pub keep: Keep,
     /// Snapshot to load expectations from, instead of the newest one in the output folder.
     pub expect_from: Option<PathBuf>,
+    /// The endpoints to record.
     pub selection: Selection,
     /// How long to wait.
     pub timing: Timing,

@@ -12,6 +12,7 @@ use crate::retention::Removed;
 const INTERRUPTED: &str = "the collector was interrupted before it had asked everything; what is \
                            missing says nothing about servers or services";
 
+/// The outcome of recording one epoch.
 #[derive(Clone, Debug)]
 pub struct EpochSummary {
     /// Number of the epoch within the run, from 0.

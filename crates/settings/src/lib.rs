@@ -36,6 +36,7 @@ use crate::file::TomlFile;
 
 /// Why settings cannot be used.
 #[derive(Debug, thiserror::Error)]
+#[expect(missing_docs, reason = "the message of each variant explains it and its fields")]
 pub enum SettingsError {
     /// The file cannot be read.
     #[error("cannot read the configuration {path}: {source}; check the path given with --config")]

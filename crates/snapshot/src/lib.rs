@@ -1,6 +1,6 @@
 //! The snapshot format of NATS Hindsight, and the shapes of NATS replies.
 //!
-//! [`lines`] holds what a line of a snapshot can say, [`format`] writes frames of such lines and
+//! [`lines`] holds what a line of a snapshot can say, [`mod@format`] writes frames of such lines and
 //! finds them again, [`wire`] holds tolerant structs of the replies themselves. This crate
 //! interprets nothing: the model decides what a reply *means*.
 

@@ -226,7 +226,7 @@ pub trait Follow {
     /// The kinds of subjects, if the check judges several. The check declares as `required` what
     /// all of them require.
     const KINDS: &'static [Kind] = &[];
-    /// Whether it reads the settings of servers ([`View::settings`]). They are most of VARZ, so
+    /// Whether it reads the settings of servers ([`Tables::settings`](nats_hindsight_model::Tables::settings)). They are most of VARZ, so
     /// they are kept only for checks that say so.
     const SETTINGS: bool = false;
     /// Whether its findings are the entries of a ledger: all times in which two versions ran side by

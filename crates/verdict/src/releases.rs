@@ -61,8 +61,10 @@ pub struct Releases {
     /// The oldest first.
     #[serde(rename = "line")]
     pub lines: Vec<ReleaseLine>,
+    /// The security advisories of all lines.
     #[serde(default, rename = "advisory")]
     pub advisories: Vec<Advisory>,
+    /// The known defects of all lines.
     #[serde(default, rename = "defect")]
     pub defects: Vec<Defect>,
 }
@@ -74,6 +76,7 @@ pub struct Releases {
 pub struct ReleaseLine {
     /// The day of its first release.
     pub since: Date,
+    /// Its newest release.
     pub latest: Release,
     /// The oldest release that can use the stores of this line.
     pub floor: Option<Release>,
@@ -86,8 +89,11 @@ pub struct ReleaseLine {
 pub struct Advisory {
     /// Its number at its source.
     pub note: String,
+    /// Its CVE or GHSA id.
     pub id: String,
+    /// What can happen, as a clause for a report.
     pub what: String,
+    /// The first affected release.
     #[serde(default)]
     pub from: Release,
     /// The first release of each line that has the fix.
@@ -99,6 +105,7 @@ pub struct Advisory {
     /// Whether an attacker needs no login.
     #[serde(default)]
     pub no_login: bool,
+    /// What a system needs to have to be affected.
     #[serde(default)]
     pub needs: Vec<Exposure>,
     /// A further condition that no reply shows.
@@ -110,13 +117,21 @@ pub struct Advisory {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Exposure {
+    /// A WebSocket port is open.
     Websocket,
+    /// An MQTT port is open.
     Mqtt,
+    /// No MQTT port is open.
     NoMqtt,
+    /// A leafnode port is open.
     LeafPort,
+    /// JetStream is enabled.
     Jetstream,
+    /// The server trusts an operator.
     OperatorMode,
+    /// An HTTP or HTTPS monitoring port is open.
     MonitoringPort,
+    /// Clients need a certificate.
     TlsVerify,
 }
 
@@ -125,10 +140,13 @@ pub enum Exposure {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Defect {
+    /// What can happen, as a clause for a report.
     pub what: String,
     /// The first release that has it, and the first that does not.
     pub ranges: Vec<[Release; 2]>,
+    /// What a system needs to have to be affected.
     pub needs: Usage,
+    /// Where it is published.
     pub source: String,
 }
 
@@ -137,12 +155,19 @@ pub struct Defect {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Usage {
+    /// A KV bucket that is not replicated.
     BucketWithOneReplica,
+    /// A stream with work queue or interest retention.
     WorkQueueOrInterest,
+    /// A consumer with several filter subjects.
     SeveralFilters,
+    /// A consumer with both wildcard and literal filter subjects.
     WildcardAndLiteralFilters,
+    /// A replicated stream with file storage.
     ReplicatedFileStream,
+    /// A replicated stream with work queue retention.
     ReplicatedWorkQueue,
+    /// A consumer in clustered JetStream.
     ClusteredConsumer,
 }
 

@@ -16,6 +16,7 @@ use crate::verdict::Phrase;
 pub struct Brackets {
     /// Its last good time, if there is one.
     pub from: Option<Timestamp>,
+    /// Its first bad time.
     pub to: Timestamp,
     /// Whether it lasts in the epoch of the objects. Otherwise their present state says nothing about it.
     pub lasts: bool,
@@ -35,6 +36,7 @@ impl Brackets {
 pub struct Explained {
     /// The full name of the workload.
     pub workload: String,
+    /// The ends of containers that the finding already accounts for.
     pub ends: Vec<EndKey>,
 }
 

@@ -13,6 +13,7 @@ use crate::secret::Secret;
 /// Why an address cannot be used. Messages never repeat the text as given: it may contain a
 /// password.
 #[derive(Debug, thiserror::Error)]
+#[expect(missing_docs, reason = "the message of each variant explains it and its fields")]
 pub enum AddressError {
     /// Not a URL.
     #[error(

@@ -16,6 +16,7 @@ const HIDDEN: &str = "[not shown]";
 
 /// Why a context cannot be used.
 #[derive(Debug, thiserror::Error)]
+#[expect(missing_docs, reason = "the message of each variant explains it and its fields")]
 pub enum ContextError {
     /// The name would lead out of the folder, and is not the path of a JSON file either.
     #[error(

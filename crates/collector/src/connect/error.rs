@@ -15,6 +15,7 @@ use super::trust::is_ca_as_server;
 /// operating system or the TLS library. Neither of those knows the credentials. What a server says
 /// is never repeated, because it may echo the login.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[expect(missing_docs, reason = "the message of each variant explains it and its fields")]
 pub enum ConnectError {
     /// The server refused the login: wrong, expired or revoked.
     #[error(

@@ -12,8 +12,11 @@ use nats_hindsight_snapshot::holds_key;
 pub enum Field {
     /// One URL, or several separated by commas.
     Url,
+    /// The name of a user.
     User,
+    /// Its password.
     Password,
+    /// An authentication token.
     Token,
     /// A credentials file.
     Creds,
@@ -29,6 +32,7 @@ pub enum Field {
     Cert,
     /// A file with the key of the client certificate.
     Key,
+    /// The prefix of reply subjects, in place of `_INBOX`.
     InboxPrefix,
 }
 

@@ -18,6 +18,7 @@ const LOGIN: [Field; 6] =
 /// Why [`ConnectionOptions`] do not describe a connection. No message contains a value.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
+#[expect(missing_docs, reason = "the message of each variant explains it and its fields")]
 pub enum OptionsError {
     /// The URL cannot be used.
     #[error(transparent)]

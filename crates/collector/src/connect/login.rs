@@ -6,13 +6,17 @@ use std::path::PathBuf;
 use super::field::DebugPath;
 use crate::secret::Secret;
 
+/// How a connection authenticates.
 #[derive(Clone)]
 pub enum Login {
     /// User and password.
     Password {
+        /// The name of the user.
         user: String,
+        /// Its password.
         password: Secret,
     },
+    /// An authentication token.
     Token(Secret),
     /// A credentials file with a JWT and a seed.
     Creds(PathBuf),
@@ -21,7 +25,9 @@ pub enum Login {
     /// JWT and seed as texts, with or without the lines of a credentials file around them. With an
     /// empty seed the JWT is a bearer token, and with an empty JWT the seed is that of an nkey.
     Jwt {
+        /// The JWT of the user.
         jwt: Secret,
+        /// The seed that signs the nonce of the server.
         seed: Secret,
     },
 }

@@ -64,11 +64,15 @@ pub(crate) struct Extras {
 /// One connection to make.
 #[derive(Clone, Debug)]
 pub struct ConnectionSpec {
+    /// What the connection is used for.
     pub role: Role,
+    /// Where it leads.
     pub address: Address,
     /// Name of the `nats` context it comes from.
     pub context: Option<String>,
+    /// `None` connects without credentials.
     pub login: Option<Login>,
+    /// Its certificates and TLS options.
     pub tls: Tls,
     /// Prefix of inboxes, if permissions require another one than `_INBOX`.
     pub inbox_prefix: Option<String>,

@@ -24,7 +24,9 @@ const SERVICE: u64 = 600;
 /// The planned requests to one endpoint.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlannedRequests {
+    /// What would be requested.
     pub endpoint: Endpoint,
+    /// Who would be asked.
     pub recipients: Recipients,
     /// Number of requests.
     pub requests: u64,

@@ -20,6 +20,7 @@ pub(super) const TRIED: usize = 20;
 
 /// Why the snapshot given with `--expect-from` cannot be used.
 #[derive(Debug, thiserror::Error)]
+#[expect(missing_docs, reason = "the message of each variant explains it and its fields")]
 pub enum ExpectationsError {
     /// It cannot be read.
     #[error("cannot read {path}: {source}; check the path given with --expect-from", path = path.display())]

@@ -19,6 +19,7 @@ const KEY_FILE: &str = ".hindsight-user-key";
 
 /// Why an epoch could not be written.
 #[derive(Debug, thiserror::Error)]
+#[expect(missing_docs, reason = "the message of each variant explains it and its fields")]
 pub enum OutputError {
     #[error(transparent)]
     File(#[from] FileError),

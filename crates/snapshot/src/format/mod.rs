@@ -1,8 +1,8 @@
 //! Writes frames of lines, finds them again and checks them.
 //!
 //! A snapshot is a sequence of pairs: a zstd *skippable* frame with a checked [`preamble`], then a
-//! zstd frame of complete JSON lines. [`writer`] makes them and [`file`] stores them on disk.
-//! [`scan`] finds them again in any input, [`frame`] unpacks one, [`line`] and [`reply`] read its
+//! zstd frame of complete JSON lines. [`writer`] makes them and [`mod@file`] stores them on disk.
+//! [`mod@scan`] finds them again in any input, [`frame`] unpacks one, [`mod@line`] and [`reply`] read its
 //! lines. [`limits`] bounds everything a reader takes. `docs/snapshot-format.md` describes the
 //! format for authors of other readers.
 

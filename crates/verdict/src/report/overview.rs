@@ -74,6 +74,7 @@ const fn one_cause() -> usize {
 pub struct EventRow<'a> {
     /// Ids of its findings.
     pub ids: &'a [String],
+    /// What it says.
     pub line: &'a Line,
     /// Whether it stands below its cause.
     pub is_effect: bool,
@@ -87,6 +88,7 @@ impl Line {
 }
 
 impl Event {
+    /// Its causes, and then its effects.
     pub fn each_row(&self) -> impl Iterator<Item = EventRow<'_>> {
         let rows = self.rows.iter().zip(&self.lines).enumerate();
         rows.map(|(at, (ids, line))| EventRow { ids, line, is_effect: at >= self.causes })

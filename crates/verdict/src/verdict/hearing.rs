@@ -18,15 +18,20 @@ const MAX_QUOTES: usize = 50;
 pub struct Quote {
     /// What it shows.
     pub name: &'static str,
+    /// The server that logged it.
     pub server: SmolStr,
+    /// Its kind in the catalogue of log lines.
     pub kind: Kind,
+    /// Microseconds since 1970, by the clock of the scene.
     pub time: i64,
     /// `FILE:LINE`.
     pub place: String,
+    /// Its message, with secrets masked.
     pub text: String,
 }
 
 impl Quote {
+    /// Quotes one line of a burst.
     pub fn of(name: &'static str, server: &Server, burst: &Burst, line: &Place) -> Self {
         let place = format!("{}:{}", burst.file, line.line);
         Self {
@@ -44,13 +49,19 @@ impl Quote {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Episode {
+    /// What it is about.
     pub subject: Subject,
     /// The `kind` in the details of its finding.
     pub kind: &'static str,
+    /// Its severity, unless the configuration sets another.
     pub severity: Severity,
+    /// What its finding says.
     pub claim: Claim,
+    /// The details of its finding.
     pub details: Map<String, Value>,
+    /// The evidence of its finding.
     pub quotes: Vec<Quote>,
+    /// When it began, in microseconds since 1970 by the clock of the scene.
     pub from: i64,
     /// The last time at which it is known to have lasted.
     pub seen: i64,
@@ -97,12 +108,14 @@ impl Episode {
         Self { seen: seen.min(until.unwrap_or(seen)).max(self.from), until, ..self }
     }
 
+    /// Adds lines as evidence.
     #[must_use]
     pub fn quoting(mut self, quotes: impl IntoIterator<Item = Quote>) -> Self {
         self.quotes.extend(quotes.into_iter().take(MAX_QUOTES.saturating_sub(self.quotes.len())));
         self
     }
 
+    /// Adds a field to the details of its finding.
     #[must_use]
     pub fn detail(mut self, name: &str, value: impl Into<Value>) -> Self {
         self.details.insert(name.to_owned(), value.into());
@@ -115,6 +128,7 @@ impl Episode {
         Self { only_confirms: !is_enough, ..self }
     }
 
+    /// Sets whether its claim names the cause of a finding that the epochs have.
     #[must_use]
     pub fn explaining(self, explains: bool) -> Self {
         Self { explains, ..self }
@@ -159,11 +173,13 @@ pub struct Heard {
 /// The settings of a check, and what it has said about a scene so far.
 #[derive(Debug)]
 pub struct Hearing<'a> {
+    /// The thresholds of the check.
     pub settings: CheckSettings<'a>,
     heard: Heard,
 }
 
 impl<'a> Hearing<'a> {
+    /// A hearing in which nothing has been said yet.
     pub fn new(settings: CheckSettings<'a>) -> Self {
         Self { settings, heard: Heard::default() }
     }
@@ -174,6 +190,7 @@ impl<'a> Hearing<'a> {
         self.settings.millis(threshold).saturating_mul(1000).min(i64::MAX / 4)
     }
 
+    /// Reports an episode.
     pub fn tell(&mut self, episode: Episode) {
         self.heard.episodes.push(episode);
     }
@@ -185,6 +202,7 @@ impl<'a> Hearing<'a> {
         }
     }
 
+    /// All that was said, with overlapping episodes of one subject and kind merged.
     pub fn finish(self) -> Heard {
         let mut all = self.heard.episodes;
         all.sort_by(|a, b| (&a.subject, a.kind, a.from).cmp(&(&b.subject, b.kind, b.from)));

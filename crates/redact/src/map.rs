@@ -26,7 +26,7 @@ pub struct Map {
 #[non_exhaustive]
 pub enum MapError {
     /// The text is something else. The position says where, and nothing of it is quoted.
-    #[error("it is no map of `hindsight redact` (line {0}, column {1})")]
+    #[error("it is not a map that `hindsight redact` wrote (line {0}, column {1})")]
     Foreign(usize, usize),
     /// A later release wrote it.
     #[error("it is from a newer release of hindsight")]

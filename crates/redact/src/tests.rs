@@ -67,6 +67,15 @@ fn a_message_keeps_only_fixed_words_and_counts() {
 }
 
 #[test]
+fn a_message_keeps_a_round_limit_but_no_other_long_number() {
+    let it = redactor();
+    let text = "MaxPending of 67108864 Exceeded";
+    assert_eq!(it.text(Holds::Message, text), text);
+    assert_eq!(it.text(Holds::Message, "10000000"), "10000000");
+    assert_ne!(it.text(Holds::Message, "67108865"), "67108865");
+}
+
+#[test]
 fn only_declared_fields_of_the_declared_type_leave() {
     let varz = r#"{"version":"2.14.6","cpu":"acme","start":"acme","host":4711,"tags":["acme"],"cluster":{"urls":["acme"]}}"#;
     let body = redactor().body(&Endpoint::VARZ, Some("http://h"), Some(varz));
@@ -128,6 +137,22 @@ fn the_comparison_finds_whole_values_and_substrings() {
     for text in [&pseudonyms[1], "maximum connections exceeded", "10.1.2.34"] {
         assert_eq!(found(text), None, "{text}");
     }
+}
+
+#[test]
+fn the_id_of_a_connection_is_no_leak_of_an_equal_number() {
+    let it = redactor();
+    it.name("orders.31415926");
+    let words = it.learned().originals.clone();
+    let originals = Originals::of(&it, &words).unwrap();
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let found = |line: &str| {
+        std::fs::write(file.path(), line).unwrap();
+        originals.in_file(file.path(), true).unwrap()
+    };
+    assert_eq!(found("[ERR] 10.0.0.1:1 - cid:31415926 - Publish Violation\n"), None);
+    let leaked = found("[ERR] 10.0.0.1:1 - cid:31415926 - Subject \"x.31415926\"\n");
+    assert_eq!(leaked.as_deref(), Some("31415926"));
 }
 
 proptest! {

@@ -20,6 +20,12 @@ pub(crate) const DIGITS: usize = 7;
 /// The keys of metadata that servers and rules read.
 const OWN_KEYS: [&str; 2] = ["io.nats.monitor.", "_nats."];
 
+/// Whether a term of a message is a quantity that identifies nobody: a short one, or a round limit such as 67108864.
+pub(crate) fn is_count(term: &str) -> bool {
+    let is_round = |number: u64| number.is_multiple_of(1 << 20) || number.is_multiple_of(1_000_000);
+    is_quantity(term, DIGITS) || (is_number(term) && term.parse().is_ok_and(is_round))
+}
+
 impl Redactor {
     /// Fixed words and quantities stay, unless they are quoted as a name. All else is taken for a name or an address.
     pub(crate) fn message(&self, text: &str) -> String {
@@ -44,7 +50,7 @@ impl Redactor {
     }
 
     fn term(&self, term: &str) -> String {
-        if is_fixed(term) || is_quantity(term, DIGITS) {
+        if is_fixed(term) || is_count(term) {
             return term.to_owned();
         }
         // As in `status=9/KILL`, and in `10.0.0.1:4222->10.0.0.2:6222`.

@@ -15,7 +15,7 @@ use smol_str::SmolStr;
 use crate::bodies::is_time;
 use crate::names::{is_in_word, words_of};
 use crate::redactor::{KINDS, Redactor};
-use crate::texts::DIGITS;
+use crate::texts::{DIGITS, is_count};
 use crate::words::may_be_written;
 
 /// Fewest bytes of an original that is also searched for inside other values.
@@ -97,7 +97,10 @@ impl<'a> Originals<'a> {
                 self.in_value(value)
             };
             let found = if is_log {
-                self.in_value(&line).or_else(|| line.split([' ', '"', '\'', '\n']).find_map(check))
+                around_id(&line).into_iter().find_map(|part| {
+                    let mut terms = part.split([' ', '"', '\'', '\n']);
+                    self.in_value(part).or_else(|| terms.find_map(&mut check))
+                })
             } else {
                 texts(&line, &mut check)
             };
@@ -107,6 +110,18 @@ impl<'a> Originals<'a> {
             line.clear();
         }
         Ok(None)
+    }
+}
+
+/// A line of a log without the id of its connection. That is a counter, and may by chance equal a number in a name.
+fn around_id(line: &str) -> [&str; 2] {
+    let is_link =
+        |start: &str| [" - c", " - r", " - g", " - l"].iter().any(|it| start.ends_with(it));
+    match line.split_once("id:") {
+        Some((start, rest)) if is_link(start) => {
+            [start, rest.trim_start_matches(|c: char| c.is_ascii_digit())]
+        }
+        _ => [line, ""],
     }
 }
 
@@ -131,7 +146,7 @@ fn is_exempt(text: &str, pseudonyms: &BTreeMap<String, String>) -> bool {
         let digits = &word[stem.len()..];
         is_known(word)
             || (is_known(stem) && (digits.len() <= DIGITS || is_known(digits)))
-            || crate::words::is_quantity(word, DIGITS)
+            || is_count(word)
     };
     match text.parse::<IpAddr>() {
         Ok(_) => pseudonyms.contains_key(text),

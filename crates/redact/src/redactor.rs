@@ -1,13 +1,14 @@
 //! Gives each text its pseudonym, and remembers both.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::net::SocketAddr;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError, RwLock};
 
 use foldhash::fast::RandomState;
 use nats_hindsight_model::names::peer_id;
 use nats_hindsight_model::rows::Holds;
-use smol_str::SmolStr;
+use smol_str::{SmolStr, format_smolstr};
 
 use crate::key::Key;
 use crate::words;
@@ -80,6 +81,11 @@ impl Redactor {
         };
         if text.is_empty() {
             return SmolStr::default();
+        }
+        // Each connection has another port, so only the host is remembered.
+        let is_socket = holds == Holds::Address && text.parse::<SocketAddr>().is_ok();
+        if let Some((host, port)) = text.rsplit_once(':').filter(|_| is_socket) {
+            return format_smolstr!("{}:{port}", self.text(holds, host));
         }
         if let Some(known) = self.known[at].read().unwrap_or_else(PoisonError::into_inner).get(text)
         {

@@ -44,7 +44,12 @@ impl<'a> Originals<'a> {
             kinds.flat_map(|at| redactor.replaced(at)).unzip();
         let all = values.into_iter().chain(words.values().map(SmolStr::from));
         let whole: HashSet<_, _> = all.filter(|original| !is_exempt(original, words)).collect();
-        let long = whole.iter().filter(|it| (SUBSTRING..=LONGEST).contains(&it.len()));
+        let is_long = |text: &str| (SUBSTRING..=LONGEST).contains(&text.len());
+        // The search for a word also finds the originals that have it, and a smaller automaton is built much faster.
+        let is_covered = |text: &str| {
+            words_of(text).any(|(word, _)| word != text && is_long(word) && whole.contains(word))
+        };
+        let long = whole.iter().filter(|it| is_long(it) && !is_covered(it));
         let inside = AhoCorasick::builder()
             .kind(Some(AhoCorasickKind::ContiguousNFA))
             .build(long.map(SmolStr::as_str));

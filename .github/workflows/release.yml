@@ -13,6 +13,9 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: cargo test --locked --package xtask --test dist -- --ignored
+      - run: >
+          cargo package --locked --workspace --exclude xtask --exclude nats-hindsight-tests
+          --exclude nats-hindsight-testkit --exclude nats-hindsight-shared-features
 
   build:
     strategy:

@@ -47,11 +47,11 @@ pub(super) fn argument(cell: &Cell) -> Option<String> {
 /// A column declares its unit only in its description.
 fn unit(column: &Declared) -> Unit {
     let doc = column.doc.trim_start().to_lowercase();
-    if doc.starts_with("nanoseconds") {
+    if doc.contains("nanoseconds") {
         Unit::Nanoseconds
-    } else if doc.starts_with("percent") {
+    } else if doc.contains("percent") {
         Unit::Percent
-    } else if doc.contains("bytes") || doc.starts_with("memory") {
+    } else if doc.contains("bytes") {
         Unit::Bytes
     } else {
         Unit::Count
@@ -73,6 +73,7 @@ mod tests {
             (Streams, "messages max_msgs replicas", Unit::Count),
             (Servers, "memory memory_limit max_pending js_storage js_max_memory", Unit::Bytes),
             (Servers, "cpu", Unit::Percent),
+            (Servers, "disk_wait_time disk_longest_wait", Unit::Nanoseconds),
             (Consumers, "pending max_ack_pending", Unit::Count),
         ] {
             for name in names.split(' ') {

@@ -122,6 +122,7 @@ fn the_comparison_finds_whole_values_and_substrings() {
     let it = redactor();
     let pseudonyms = ["qz1", "payments-eu", "connection"].map(|name| it.name(name));
     it.text(Holds::Address, "10.1.2.3:4222");
+    it.text(Holds::Address, "8.8.8.8:53");
     let words = it.learned().originals.clone();
     let originals = Originals::of(&it, &words).unwrap();
     let file = tempfile::NamedTempFile::new().unwrap();
@@ -129,9 +130,12 @@ fn the_comparison_finds_whole_values_and_substrings() {
         std::fs::write(file.path(), format!("{{\"name\":\"{text}\"}}\n")).unwrap();
         originals.in_file(file.path(), false).unwrap()
     };
-    for (text, original) in
-        [("qz1", "qz1"), ("xpaymentsx", "payments"), ("at 10.1.2.3:1", "10.1.2.3")]
-    {
+    for (text, original) in [
+        ("qz1", "qz1"),
+        ("xpaymentsx", "payments"),
+        ("at 10.1.2.3:1", "10.1.2.3"),
+        ("8.8.8.8:53", "8.8.8.8"),
+    ] {
         assert_eq!(found(text).as_deref(), Some(original));
     }
     for text in [&pseudonyms[1], "maximum connections exceeded", "10.1.2.34"] {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashSet};
 use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read};
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 
 use aho_corasick::{AhoCorasick, AhoCorasickKind};
@@ -69,6 +69,11 @@ impl<'a> Originals<'a> {
     pub(crate) fn in_value(&self, value: &str) -> Option<String> {
         if self.whole.contains(value) {
             return Some(value.to_owned());
+        }
+        // Originals have no ports, and an address such as 8.8.8.8 is too short to be searched for inside a value.
+        let host = value.parse::<SocketAddr>().map(|socket| socket.ip().to_string());
+        if let Some(host) = host.ok().filter(|host| self.whole.contains(host.as_str())) {
+            return Some(host);
         }
         let is_leak = |found: &aho_corasick::Match| {
             // By chance, a part of a pseudonym or of a fixed word may be an original.

@@ -46,7 +46,7 @@ pub(super) fn argument(cell: &Cell) -> Option<String> {
 
 /// A column declares its unit only in its description.
 fn unit(column: &Declared) -> Unit {
-    let doc = column.doc.trim_start().to_lowercase();
+    let doc = column.doc.to_lowercase();
     if doc.contains("nanoseconds") {
         Unit::Nanoseconds
     } else if doc.contains("percent") {

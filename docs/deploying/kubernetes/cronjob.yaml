@@ -35,7 +35,7 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           containers:
             - name: collector
-              image: registry.example.org/hindsight:0.2.0
+              image: registry.example.org/hindsight:0.3.0
               args:
                 - collect
                 - --server=nats://nats.nats.svc:4222

@@ -29,7 +29,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: export
-          image: registry.example.org/hindsight:0.2.0
+          image: registry.example.org/hindsight:0.3.0
           args:
             - export
             - /recordings/acme

@@ -4,7 +4,7 @@
 #   kubectl create secret generic hindsight-store --from-literal=AWS_REGION=… \
 #     --from-literal=AWS_ACCESS_KEY_ID=… --from-literal=AWS_SECRET_ACCESS_KEY=…
 #   kubectl apply -f query.yaml
-#   kubectl run ask --rm -it --image registry.example.org/hindsight-query:0.2.0 \
+#   kubectl run ask --rm -it --image registry.example.org/hindsight-query:0.3.0 \
 #     --labels app.kubernetes.io/part-of=hindsight-query --overrides … -- \
 #     --scheduler hindsight-scheduler:50050 s3://acme-nats/recordings "SELECT …"
 #
@@ -57,7 +57,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: scheduler
-          image: registry.example.org/hindsight-query:0.2.0
+          image: registry.example.org/hindsight-query:0.3.0
           args:
             - scheduler
             - --listen=0.0.0.0:50050
@@ -98,7 +98,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: executor
-          image: registry.example.org/hindsight-query:0.2.0
+          image: registry.example.org/hindsight-query:0.3.0
           args:
             - executor
             - --scheduler=hindsight-scheduler:50050

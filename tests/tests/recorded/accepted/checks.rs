@@ -1,53 +1,15 @@
 //! One accepted text per check, made from all recordings. A new check adds a file and changes no
 //! other.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use nats_hindsight_analyzer::registry;
-use nats_hindsight_analyzer::report::{Report, Severity, SystemReport, Unknown};
-use nats_hindsight_render::text;
+use nats_hindsight_analyzer::report::{Severity, SystemReport, Unknown};
 use nats_hindsight_tests::schema;
 use nats_hindsight_tests::verdicts::{RECORDED, recorded, subject_kind};
-use nats_hindsight_tests::workers::on_all_cores;
 use serde_json::json;
 
-use super::{accepted, assert_accepted};
-
-/// What a check says of one recording: one line if it neither found nor missed anything, else its
-/// part of the report.
-enum Entry {
-    Line(String),
-    Report(String),
-}
-
-impl Entry {
-    fn new(scenario: &str, part: &Report) -> Self {
-        if part.systems.iter().all(is_quiet) {
-            return Self::Line(format!("{scenario:<22}{}\n", totals(part)));
-        }
-        // The list of files is the same for every check, and its paths depend on the checkout.
-        let whole = text::render(part, false);
-        let shown = whole.split_once("\nFiles\n").map_or(&*whole, |(before, _)| before);
-        Self::Report(format!("\n# {scenario}\n{shown}"))
-    }
-}
-
-/// What each check says of every recording, the lines first.
-fn results() -> Vec<(String, String)> {
-    let of_recordings = on_all_cores(&RECORDED, |(scenario, judged)| {
-        let parts = judged.parts().into_iter();
-        parts.map(|(code, part)| (code, Entry::new(scenario, &part))).collect::<Vec<_>>()
-    });
-    let mut texts: BTreeMap<&str, (String, String)> = BTreeMap::new();
-    for (code, entry) in of_recordings.into_iter().flatten() {
-        let (lines, reports) = texts.entry(code).or_default();
-        match entry {
-            Entry::Line(line) => lines.push_str(&line),
-            Entry::Report(report) => reports.push_str(&report),
-        }
-    }
-    texts.into_iter().map(|(code, (lines, reports))| (code.to_owned(), lines + &reports)).collect()
-}
+use super::{accepted, assert_accepted, summary};
 
 /// Whether nothing was found, and nothing is missing that was asked for.
 fn is_quiet(system: &SystemReport) -> bool {
@@ -56,25 +18,11 @@ fn is_quiet(system: &SystemReport) -> bool {
         && system.exceptions.is_empty()
 }
 
-/// The number of verdicts, and the facets that were not seen.
-fn totals(report: &Report) -> String {
-    let checks = report.systems.iter().flat_map(|system| &system.checks);
-    let mut words: Vec<String> = checks
-        .flat_map(|check| {
-            let (ok, early) = (check.ok, check.unknown);
-            [(ok, "ok"), (early, "unknown"), (check.not_applicable, "not applicable")]
-        })
-        .filter(|(count, _)| *count > 0)
-        .map(|(count, word)| format!("{count} {word}"))
-        .collect();
-    let unseen = report.systems.iter().flat_map(|system| &system.unseen);
-    words.extend(unseen.map(|unseen| format!("without {}", unseen.facet)));
-    if words.is_empty() { "nothing to judge".to_owned() } else { words.join(", ") }
-}
-
 #[test]
 fn the_results_of_each_check_are_as_accepted() {
-    assert_accepted(&accepted().join("checks"), &results());
+    let text = |code: &str| (code.to_owned(), summary::of_check(code));
+    let texts: Vec<_> = registry::all().iter().map(|check| text(check.code)).collect();
+    assert_accepted(&accepted().join("checks"), &texts);
 }
 
 #[test]

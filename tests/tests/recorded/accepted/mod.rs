@@ -3,6 +3,7 @@
 //! `INSTA_UPDATE=always` accepts what is printed now. Read the diff before you commit it.
 
 mod checks;
+mod summary;
 mod whole;
 
 use std::panic::catch_unwind;

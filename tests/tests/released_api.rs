@@ -38,3 +38,4 @@ macro_rules! release {
 }
 release!(before_0_1_0, "../released/before-0.1.0/api.rs");
 release!(v0_1_0, "../released/0.1.0/api.rs");
+release!(v0_2_0, "../released/0.2.0/api.rs");

@@ -46,3 +46,15 @@ mod v0_1_0 {
         let _ = (Rules::new, Recorded::all, Recorded::name);
     }
 }
+
+/// The names that 0.2.0 added.
+#[expect(unused_imports, dead_code, reason = "the names only have to exist")]
+mod v0_2_0 {
+    use nats_hindsight_query::cluster::roles::execute_with;
+    use nats_hindsight_query::session::open_with;
+    use nats_hindsight_query::table::Rules;
+
+    fn members() {
+        let _ = Rules::of;
+    }
+}

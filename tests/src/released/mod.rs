@@ -19,6 +19,9 @@ use serde_json::Value;
 /// A result, or why a build could not be examined.
 pub type Examined<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
+/// The ticket, with epochs and logs, of which each release stores a redacted copy and a report.
+pub const REDACTED_TICKET: &str = "fixtures/logs/crash-loop-with-epochs";
+
 type Items = BTreeSet<String>;
 
 /// A binary and the source tree from which it was built.

@@ -6,23 +6,37 @@ use std::path::Path;
 use std::process::Command;
 
 use nats_hindsight_testkit::{Service, System, V2_15};
-use nats_hindsight_tests::released::{self, Build, Examined, entries, list, text};
+use nats_hindsight_tests::released::{self, Build, Examined, REDACTED_TICKET, entries, list, text};
 
 /// Recordings that end with open findings about every kind of subject that the fixtures have. A
 /// baseline identifies a finding by its check and subject.
 const BASELINES: [&str; 4] = ["account-faults", "hostile-names", "stream-faults", "tie"];
 
 pub(super) fn write(build: &Build, release: &Path) -> Examined<()> {
-    for name in ["snapshots", "reports"] {
+    for name in ["snapshots", "reports", "redacted"] {
         fs::create_dir(release.join(name))?;
     }
     snapshots(build, &release.join("snapshots"))?;
     for name in BASELINES {
-        let report = build.text(&format!("analyze fixtures/{name} --format json"))?;
-        let packed = zstd::encode_all(report.as_bytes(), 19)?;
-        fs::write(release.join(format!("reports/{name}.json.zst")), packed)?;
+        let path = release.join(format!("reports/{name}.json.zst"));
+        report(build, &format!("fixtures/{name}"), &path)?;
     }
+    report(build, REDACTED_TICKET, &release.join("saved-report.json.zst"))?;
+    redacted(build, &release.join("redacted"))?;
+    fs::write(release.join("releases.toml"), build.text("releases")?)?;
     config(build, &release.join("config"))
+}
+
+fn report(build: &Build, input: &str, path: &Path) -> Examined<()> {
+    let report = build.text(&format!("analyze {input} --format json"))?;
+    Ok(fs::write(path, zstd::encode_all(report.as_bytes(), 19)?)?)
+}
+
+/// A redacted copy, with a new key and its map.
+fn redacted(build: &Build, folder: &Path) -> Examined<()> {
+    let mut redact = build.command(&[&"redact", &REDACTED_TICKET, &"--out", &folder.join("copy")]);
+    redact.arg("--key").arg(folder.join("redact.key")).arg("--map").arg(folder.join("names.json"));
+    succeed(redact)
 }
 
 /// Two epochs of a real cluster with the events between them, and both as a bundle of `cut`.

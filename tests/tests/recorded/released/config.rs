@@ -124,7 +124,9 @@ fn every_value_of_a_stored_configuration_changes_the_report() {
 fn every_stored_threshold_is_in_effect() {
     for folder in folders() {
         let config = folder.join("thresholds.toml");
-        let (report, stored) = (analyze(&[&"fixtures/tie", &"--config", &config]), read(&config));
+        // Some checks run only if the input has logs or Kubernetes objects.
+        let (logs, pods) = ("fixtures/logs/healthy-start", "fixtures/platform/service_crash_loop");
+        let (report, stored) = (analyze(&[&logs, &pods, &"--config", &config]), read(&config));
         let offered = fs::read_to_string(folder.with_file_name("hindsight.txt")).unwrap();
         for item in offered.lines().filter_map(|item| item.strip_prefix("threshold ")) {
             let (code, key) = item.split_once(' ').unwrap();
@@ -197,5 +199,15 @@ fn stored_own_checks_keep_their_texts_and_pass_their_cases() {
                 );
             }
         }
+    }
+}
+
+#[test]
+fn a_stored_releases_file_is_used() {
+    for path in released::stored("releases.toml").unwrap() {
+        let report = analyze(&[&"fixtures/old-server", &"--releases", &path]);
+        let advisories = all(&report, "findings").find(|finding| finding["code"] == "HINT_029");
+        let date = read(&path)["date"].clone();
+        assert!(advisories.unwrap().to_string().contains(text(&date)), "{}", path.display());
     }
 }

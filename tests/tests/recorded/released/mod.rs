@@ -3,6 +3,7 @@
 
 mod config;
 mod interface;
+mod redacted;
 mod reports;
 mod snapshots;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs::{self, File};
 
 use nats_hindsight_tests::recording::fixtures;
-use nats_hindsight_tests::released::text;
+use nats_hindsight_tests::released::{self, text};
 use serde_json::Value;
 
 use super::{all, analyze, files_in};
@@ -39,5 +39,15 @@ fn every_open_finding_of_a_stored_report_is_matched() {
         assert!(reported_again.is_empty(), "{}: {reported_again:?}", path.display());
         versions.insert(text(&stored["version"]).to_owned());
     }
-    assert!(versions.contains("1.0") && versions.contains("1.1"), "{versions:?}");
+    assert!(["1.0", "1.1", "1.2"].iter().all(|one| versions.contains(*one)), "{versions:?}");
+}
+
+#[test]
+fn a_saved_report_is_shown_again_with_all_its_findings() {
+    for path in released::stored("saved-report.json.zst").unwrap() {
+        let bytes = zstd::decode_all(File::open(&path).unwrap()).unwrap();
+        let stored: Value = serde_json::from_slice(&bytes).unwrap();
+        assert!(all(&stored, "findings").count() > 0);
+        assert_eq!(analyze(&[&path])["systems"], stored["systems"], "{}", path.display());
+    }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::ops::ControlFlow;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use nats_hindsight_model::intake::{Source, open};
 use nats_hindsight_snapshot::format::Limits;
@@ -14,6 +14,13 @@ use serde_json::{Value, json};
 use super::{all, analyze, files_in};
 
 const KINDS: [&str; 5] = ["epoch", "reply", "event", "capture", "end"];
+
+/// Format 1.2 is written only in redacted copies.
+fn snapshots() -> Vec<PathBuf> {
+    let mut files = [files_in("snapshots"), files_in("redacted/copy")].concat();
+    files.retain(|path| path.extension().is_some_and(|extension| extension == "zst"));
+    files
+}
 
 /// The lines of a file, read without our reader. Any zstd decoder skips the preambles.
 fn stored_lines(path: &Path) -> Vec<Value> {
@@ -70,7 +77,7 @@ fn assert_contains(read: &Value, stored: &Value, place: &str) {
 #[test]
 fn every_field_of_every_stored_record_is_read() {
     let (mut formats, mut kinds) = (BTreeSet::new(), BTreeSet::new());
-    for path in files_in("snapshots") {
+    for path in snapshots() {
         let source = Source::Path(path.clone());
         let intake =
             open(&[source], &Limits::default(), &|_, _| ControlFlow::Continue(())).unwrap();
@@ -87,12 +94,12 @@ fn every_field_of_every_stored_record_is_read() {
     }
     kinds.remove("frame");
     assert_eq!(kinds, KINDS.map(str::to_owned).into(), "every kind of line is stored and compared");
-    assert!(formats.contains("1.0") && formats.contains("1.1"), "{formats:?}");
+    assert!(["1.0", "1.1", "1.2"].iter().all(|one| formats.contains(*one)), "{formats:?}");
 }
 
 #[test]
 fn every_stored_epoch_is_judged_without_a_problem() {
-    for path in files_in("snapshots") {
+    for path in snapshots() {
         let (report, lines) = (analyze(&[&path]), stored_lines(&path));
         assert_eq!(report["problems"], json!([]), "{}", path.display());
         let uuids = lines.iter().filter_map(|line| Some(&line.get("epoch")?["uuid"]));

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use memchr::memmem;
 use serde::de::{self, Deserialize, DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Value};
+use serde_saphyr::budget::BudgetBreach;
 
 use super::fields::{self, Kept, OBJECT};
 use super::objects::{Kind, Objects};
@@ -18,6 +19,9 @@ pub const MAX_OBJECTS: usize = 300_000;
 /// Most levels of YAML, and most anchors and aliases in a document. `kubectl` writes neither.
 const MAX_DEPTH: usize = 64;
 const MAX_ALIASES: usize = 100;
+
+/// Most levels that `serde_json` reads.
+const MAX_JSON_DEPTH: usize = 127;
 
 /// What a text holds.
 #[derive(Debug, Default)]
@@ -32,15 +36,61 @@ pub struct Reading {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Failure {
     Syntax { line: u64, column: u64 },
+    TooDeep { line: u64, levels: usize },
+    TooManyAliases { line: u64 },
+    AliasesTooLarge { line: u64 },
     TooMany,
 }
 
 impl Failure {
     /// The same in a text that has so many lines before the document.
-    pub(super) const fn after(self, lines: u64) -> Self {
-        match self {
-            Self::Syntax { line, column } => Self::Syntax { line: line + lines, column },
-            Self::TooMany => self,
+    pub(super) const fn after(mut self, lines: u64) -> Self {
+        match &mut self {
+            Self::Syntax { line, .. }
+            | Self::TooDeep { line, .. }
+            | Self::TooManyAliases { line }
+            | Self::AliasesTooLarge { line } => *line += lines,
+            Self::TooMany => {}
+        }
+        self
+    }
+
+    fn of_json(error: &serde_json::Error) -> Self {
+        let line = error.line() as u64;
+        // Only its message tells this error from one of syntax.
+        if error.to_string().starts_with("recursion limit") {
+            return Self::TooDeep { line, levels: MAX_JSON_DEPTH };
+        }
+        Self::Syntax { line, column: error.column() as u64 }
+    }
+
+    fn of_yaml(error: &serde_saphyr::Error) -> Self {
+        use serde_saphyr::Error;
+        let (line, column) = error.location().map_or((1, 1), |at| (at.line(), at.column()));
+        match error.original_error() {
+            Error::Budget { breach: BudgetBreach::Depth { .. }, .. } => {
+                Self::TooDeep { line, levels: MAX_DEPTH }
+            }
+            Error::Budget {
+                breach:
+                    BudgetBreach::Aliases { .. }
+                    | BudgetBreach::Anchors { .. }
+                    | BudgetBreach::AliasAnchorRatio { .. },
+                ..
+            } => Self::TooManyAliases { line },
+            Error::Budget {
+                breach:
+                    BudgetBreach::RecordedAnchorEvents { .. } | BudgetBreach::RecordedAnchorBytes { .. },
+                ..
+            }
+            | Error::AliasReplayLimitExceeded { .. }
+            | Error::AliasExpansionLimitExceeded { .. }
+            | Error::AliasReplayStackDepthExceeded { .. } => Self::AliasesTooLarge { line },
+            // The scanner reads ahead in brackets, and reaches a limit of its own first.
+            other if other.to_string().contains("recursion limit") => {
+                Self::TooDeep { line, levels: MAX_DEPTH }
+            }
+            _ => Self::Syntax { line, column },
         }
     }
 }
@@ -48,10 +98,19 @@ impl Failure {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Syntax { line, column } => write!(
+            Self::Syntax { line, column } => {
+                write!(f, "it is cut off or damaged at line {line}, column {column}")
+            }
+            Self::TooDeep { line, levels } => {
+                write!(f, "it exceeds the limit of {levels} levels of nesting at line {line}")
+            }
+            Self::TooManyAliases { line } => write!(
                 f,
-                "it is cut off, damaged or beyond a limit at line {line}, column {column}"
+                "it reaches the limit of {MAX_ALIASES} YAML anchors or aliases at line {line}"
             ),
+            Self::AliasesTooLarge { line } => {
+                write!(f, "it exceeds the limit on what YAML aliases may expand to at line {line}")
+            }
             Self::TooMany => write!(f, "it has more than {MAX_OBJECTS} objects"),
         }
     }
@@ -68,18 +127,17 @@ pub fn read(source: &mut dyn Read, file: &Arc<str>) -> Reading {
     let mut source = BufReader::new(WithoutLogs::new(source));
     let first = source.fill_buf().ok().and_then(|head| head.trim_ascii_start().first().copied());
     let mut reading = Reading::default();
-    let place = if matches!(first, Some(b'{' | b'[')) {
+    let failure = if matches!(first, Some(b'{' | b'[')) {
         json(source, &mut reading)
     } else {
         yaml(source, &mut reading)
     };
-    reading.failure = place.map(|(line, column)| {
-        if reading.objects.kept() >= MAX_OBJECTS {
-            Failure::TooMany
-        } else {
-            Failure::Syntax { line, column }
-        }
-    });
+    reading.failure =
+        failure.map(
+            |failure| {
+                if reading.objects.kept() >= MAX_OBJECTS { Failure::TooMany } else { failure }
+            },
+        );
     let Objects { pods, controllers, events, nodes, .. } = &mut reading.objects;
     let metas =
         pods.iter_mut().map(|it| &mut it.meta).chain(controllers.iter_mut().map(|it| &mut it.meta));
@@ -92,19 +150,18 @@ pub fn read(source: &mut dyn Read, file: &Arc<str>) -> Reading {
     reading
 }
 
-/// Returns the line and the column of a mistake.
-fn json(source: impl Read, reading: &mut Reading) -> Option<(u64, u64)> {
+fn json(source: impl Read, reading: &mut Reading) -> Option<Failure> {
     let mut source = serde_json::Deserializer::from_reader(source);
     // `end` fails while there is more than white space, and takes nothing else.
     while source.end().is_err() {
         if let Err(error) = Document(reading).deserialize(&mut source) {
-            return Some((error.line() as u64, error.column() as u64));
+            return Some(Failure::of_json(&error));
         }
     }
     None
 }
 
-fn yaml(mut source: impl Read, reading: &mut Reading) -> Option<(u64, u64)> {
+fn yaml(mut source: impl Read, reading: &mut Reading) -> Option<Failure> {
     let options = serde_saphyr::options! {
         strict_booleans: true,
         with_snippet: false,
@@ -122,13 +179,13 @@ fn yaml(mut source: impl Read, reading: &mut Reading) -> Option<(u64, u64)> {
     };
     for document in serde_saphyr::read_with_options::<_, Reading>(&mut source, options) {
         match document {
-            Ok(_) if reading.objects.kept() >= MAX_OBJECTS => return Some((0, 0)),
+            Ok(_) if reading.objects.kept() >= MAX_OBJECTS => return Some(Failure::TooMany),
             Ok(next) => {
                 reading.is_kubernetes |= next.is_kubernetes;
                 reading.objects.append(next.objects);
             }
             Err(error) => {
-                return Some(error.location().map_or((1, 1), |at| (at.line(), at.column())));
+                return Some(Failure::of_yaml(&error));
             }
         }
     }

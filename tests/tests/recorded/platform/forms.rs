@@ -106,10 +106,17 @@ fn a_broken_file_is_named_and_costs_only_itself() {
         });
     let deep = format!("apiVersion: v1\nkind: Pod\nmetadata: {}", "[".repeat(10_000));
     let list = format!("{:#}", Ticket::healthy().list());
-    for broken in [&list[..list.find("PLANTED").unwrap() + 9], &bomb, &deep] {
+    let aliases =
+        format!("apiVersion: v1\nkind: Pod\nmetadata: &a x\nspec: [{}]", "*a, ".repeat(200));
+    for (broken, why) in [
+        (&list[..list.find("PLANTED").unwrap() + 9], "cut off or damaged at line"),
+        (&bomb, "YAML aliases may expand to"),
+        (&aliases, "limit of 100 YAML anchors or aliases"),
+        (&deep, "limit of 64 levels"),
+    ] {
         fs::write(whole.path().join("broken"), broken).unwrap();
         let text = run(&whole, &["analyze", ".", "--full"]).stdout;
-        has(&text, &["OOMKilled", "broken", "beyond a limit at line"]);
+        has(&text, &["OOMKilled", "broken", why]);
         assert!(!text.contains("PLANTED") && !text.contains("payroll"), "{text}");
     }
 }

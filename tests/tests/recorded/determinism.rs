@@ -194,3 +194,13 @@ fn the_number_of_threads_changes_nothing_in_one_large_epoch() {
         }
     }
 }
+
+#[test]
+fn the_order_of_arguments_does_not_decide_which_of_two_equal_files_is_named() {
+    let work = crate::logs::folder([("a.json", "{}"), ("b.json", "{}")]);
+    let [one, other] = [["a.json", "b.json"], ["b.json", "a.json"]].map(|[first, second]| {
+        crate::logs::run(&work, &["analyze", first, second, "--format", "json"]).report()
+    });
+    assert_eq!(one["problems"][0]["where"], "a.json");
+    assert_eq!(one, other);
+}

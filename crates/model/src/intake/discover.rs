@@ -29,6 +29,8 @@ pub(super) fn discover(
             return Err(IntakeError::TooManyFiles { limit: limits.max_files });
         }
     }
+    // Of several equal files only the first is read, and the order of the arguments must not decide which.
+    found.sort_by(|a, b| (!a.explicit, Path::new(&a.name)).cmp(&(!b.explicit, Path::new(&b.name))));
     Ok(found)
 }
 

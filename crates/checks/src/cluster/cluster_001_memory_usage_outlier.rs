@@ -1,12 +1,16 @@
 //! `CLUSTER_001`: a server uses much more memory than its peers.
 
+use std::sync::Arc;
+
 use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 use serde_json::{Value, json};
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, neighbours, scan};
+use crate::kit::{
+    Bad, Hidden, Judged, ON_SERVERS, Outcome, RowCheck, Seen, neighbours, per_cluster, scan,
+};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -57,17 +61,11 @@ impl RowCheck for MemoryUsageOutlier {
     fn judge(server: &Seen<'_, Server>, (): &mut (), at: &Judging<'_>) -> Judged {
         let own = server.get(server::MEMORY)?;
         let warm = at.settings.millis(&WARM);
-        let is_warm = |one: &Seen<'_, Server>| one.context().age_ms.is_some_and(|age| age >= warm);
-        let mut others = Vec::new();
-        for other in neighbours(server) {
-            let memory =
-                other.get(server::MEMORY).map_err(|hidden| hidden.behind(other.subject()))?;
-            others.extend(is_warm(&other).then_some(memory));
-        }
-        if others.len() < 2 || !is_warm(server) {
+        let all = per_cluster(server, warm, sorted_memory)?;
+        if all.len() < 3 || !is_warm(server, warm) {
             return Ok(Outcome::NotApplicable);
         }
-        let median = median(&mut others);
+        let median = median_without(&all, own);
         let factor = median.saturating_mul(at.settings.count(&FACTOR));
         let threshold = factor.max(median.saturating_add(at.settings.count(&FLOOR)));
         at.measure(server.subject(), Reading::bytes("memory", own).limit("threshold", threshold));
@@ -94,9 +92,25 @@ impl RowCheck for MemoryUsageOutlier {
     }
 }
 
-fn median(numbers: &mut [u64]) -> u64 {
-    numbers.order();
-    let (low, high) = (numbers[(numbers.len() - 1) / 2], numbers[numbers.len() / 2]);
+fn is_warm(server: &Seen<'_, Server>, warm: i64) -> bool {
+    server.context().age_ms.is_some_and(|age| age >= warm)
+}
+
+/// The memory of the servers that are warm.
+fn sorted_memory(servers: &[Seen<'_, Server>], warm: i64) -> Result<Arc<[u64]>, Hidden> {
+    let mut all = Vec::new();
+    for one in servers {
+        let memory = one.get(server::MEMORY).map_err(|hidden| hidden.behind(one.subject()))?;
+        all.extend(is_warm(one, warm).then_some(memory));
+    }
+    all.order();
+    Ok(all.into())
+}
+
+/// The median of sorted numbers without one of them.
+fn median_without(numbers: &[u64], own: u64) -> u64 {
+    let other = |at: usize| if numbers[at] < own { numbers[at] } else { numbers[at + 1] };
+    let (low, high) = (other((numbers.len() - 2) / 2), other((numbers.len() - 1) / 2));
     low + (high - low) / 2
 }
 

@@ -16,6 +16,7 @@ use super::clients::ClientLists;
 use super::hidden::Hidden;
 use super::history::{self, History};
 use super::identity::Identity;
+use super::neighbours::ClusterSummaries;
 use super::outcome::Judged;
 use crate::report::Subject;
 use crate::verdict::{Citation, Fact, Judging, Reason, Subjects};
@@ -135,7 +136,8 @@ impl ToldRow {
 
 /// All subjects of a table in one epoch. Checks that see the same endpoints share them.
 pub(crate) struct Entries<T: Entity> {
-    all: Vec<Entry<T>>,
+    pub(super) all: Vec<Entry<T>>,
+    pub(super) summaries: ClusterSummaries,
     /// Their subjects.
     pub(super) subjects: Subjects,
     /// The servers that may have further subjects and did not tell their rows, and why.
@@ -166,7 +168,8 @@ impl<T: Entity> Entries<T> {
             || are_streams_told(view);
         let subjects = all.iter().map(|entry| Arc::clone(&entry.subject)).collect();
         let incomplete = !is_told || !silent.is_empty();
-        Self { all, subjects, incomplete, silent, untold: T::untold(view), attendance }
+        let summaries = ClusterSummaries::default();
+        Self { all, summaries, subjects, incomplete, silent, untold: T::untold(view), attendance }
     }
 
     /// Streams or consumers for a check that also declares other endpoints. With only those of the checks on streams,
@@ -222,9 +225,9 @@ fn are_streams_told(view: &View<'_>) -> bool {
 pub(crate) struct Seen<'a, T: Entity> {
     pub(super) entries: &'a Entries<T>,
     history: &'a History,
-    at: usize,
+    pub(super) at: usize,
     /// Whether the second best row will do.
-    or_statsz: bool,
+    pub(super) or_statsz: bool,
     /// The clients of all servers, if the check asks for them.
     pub(super) clients: Option<&'a ClientLists>,
 }
@@ -232,6 +235,11 @@ pub(crate) struct Seen<'a, T: Entity> {
 impl<'a, T: Entity> Seen<'a, T> {
     fn entry(&self) -> &'a Entry<T> {
         &self.entries.all[self.at]
+    }
+
+    /// The subject at another place among the entries.
+    pub(super) fn moved_to(&self, at: usize) -> Self {
+        Self { at, ..*self }
     }
 
     /// The same subject, for a check that can do with the row of STATSZ or not.

@@ -314,13 +314,3 @@ fn told<'a, T: Table>(
     }
     all
 }
-
-/// The other servers of the same cluster.
-pub(crate) fn neighbours<'a, T: Entity>(server: &Seen<'a, T>) -> impl Iterator<Item = Seen<'a, T>> {
-    let cluster = |subject: &Subject| match subject {
-        Subject::Server { cluster, .. } => cluster.clone(),
-        _ => SmolStr::default(),
-    };
-    let own = cluster(server.subject());
-    server.beside(move |other| cluster(other) == own)
-}

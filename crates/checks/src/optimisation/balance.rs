@@ -3,7 +3,7 @@
 use nats_hindsight_model::rows::tables::{Server, server};
 use serde_json::Value;
 
-use crate::kit::{Bad, Hidden, Open, Seen, neighbours};
+use crate::kit::{Bad, Hidden, Open, Seen, neighbours, per_cluster};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Judging, millis_between};
@@ -12,30 +12,61 @@ pub(super) static SETTLE_AFTER: Threshold =
     Threshold::seconds("settle_after", 600, "age from which a server is compared with the others");
 
 /// The servers of a cluster that are compared with each other.
-pub(super) struct Members<'a>(pub(super) Vec<Seen<'a, Server>>);
+pub(super) struct Members<'a> {
+    own: &'a Seen<'a, Server>,
+    condition: Condition,
+}
+
+/// What makes a server a member.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Condition {
+    settle_ms: i64,
+    needs_jetstream: bool,
+}
+
+impl Condition {
+    fn holds(self, one: &Seen<'_, Server>) -> Result<bool, Hidden> {
+        let age_ms = millis_between(one.get(server::START)?, one.get(server::NOW)?);
+        Ok(age_ms >= self.settle_ms && (!self.needs_jetstream || one.has_jetstream()?))
+    }
+}
 
 impl<'a> Members<'a> {
     /// Those of the cluster of a server, if they are three or more and it is among them. It fails if one is silent.
     pub(super) fn of(
-        own: &Seen<'a, Server>,
+        own: &'a Seen<'a, Server>,
         needs_jetstream: bool,
         at: &Judging<'_>,
     ) -> Result<Option<Self>, Hidden> {
-        let settle_ms = at.settings.millis(&SETTLE_AFTER);
-        let counts = |one: &Seen<'_, Server>| {
-            let age_ms = millis_between(one.get(server::START)?, one.get(server::NOW)?);
-            Ok::<_, Hidden>(age_ms >= settle_ms && (!needs_jetstream || one.has_jetstream()?))
-        };
-        if !counts(own)? {
+        let condition = Condition { settle_ms: at.settings.millis(&SETTLE_AFTER), needs_jetstream };
+        if !condition.holds(own)? {
             return Ok(None);
         }
-        let mut all: Vec<_> = own.other(own.subject()).into_iter().collect();
-        for other in neighbours(own) {
-            if counts(&other).map_err(|hidden| hidden.behind(other.subject()))? {
-                all.push(other);
-            }
-        }
-        Ok((all.len() >= 3).then_some(Self(all)))
+        let count = per_cluster(own, condition, |all, condition| {
+            let counts = |one: &Seen<'_, Server>| {
+                condition.holds(one).map(usize::from).map_err(|hidden| hidden.behind(one.subject()))
+            };
+            all.iter().map(counts).sum::<Result<usize, Hidden>>()
+        })?;
+        Ok((count >= 3).then_some(Self { own, condition }))
+    }
+
+    /// All of them, the server itself first.
+    pub(super) fn iter(&self) -> impl Iterator<Item = Seen<'a, Server>> {
+        let others =
+            neighbours(self.own).filter(|one| matches!(self.condition.holds(one), Ok(true)));
+        self.own.other(self.own.subject()).into_iter().chain(others)
+    }
+
+    /// The average of a value that depends only on the rows of a server.
+    pub(super) fn average(
+        &self,
+        value: impl Fn(&Seen<'_, Server>) -> Result<u64, Hidden> + 'static,
+    ) -> Result<u64, Hidden> {
+        per_cluster(self.own, self.condition, move |all, condition| {
+            let members = all.iter().filter(|one| matches!(condition.holds(one), Ok(true)));
+            Ok(average(&members.map(value).collect::<Result<Vec<_>, _>>()?))
+        })
     }
 
     /// The value of each, that of the server itself first.
@@ -43,26 +74,27 @@ impl<'a> Members<'a> {
         &self,
         value: impl Fn(&Seen<'a, Server>) -> Result<u64, Hidden>,
     ) -> Result<Vec<u64>, Hidden> {
-        self.0.iter().map(value).collect()
+        self.iter().map(|one| value(&one)).collect()
     }
 
     /// Clients and leaders leave a server that restarts, and do not return by themselves.
     fn cause(&self, values: &[u64]) -> &'static str {
         let emptiest =
-            self.0.iter().zip(values).min_by_key(|(_, value)| **value).map(|(one, _)| one.name());
-        let youngest = self.0.iter().max_by_key(|one| one.get(server::START).ok()).map(Seen::name);
+            self.iter().zip(values).min_by_key(|(_, value)| **value).map(|(one, _)| one.name());
+        let youngest =
+            self.iter().max_by_key(|one| one.get(server::START).ok()).map(|one| one.name());
         if emptiest == youngest { "after_restart" } else { "unknown" }
     }
 
     /// The finding about the server itself, with the values of all.
     pub(super) fn finding(&self, claim: Claim, values: &[u64]) -> Bad {
         let all: Value =
-            self.0.iter().zip(values).map(|(one, value)| (one.name().as_str(), *value)).collect();
+            self.iter().zip(values).map(|(one, value)| (one.name().as_str(), *value)).collect();
         Bad::of(Severity::Info, claim).detail("servers", all).detail("cause", self.cause(values))
     }
 }
 
-pub(super) fn average(values: &[u64]) -> u64 {
+fn average(values: &[u64]) -> u64 {
     values.iter().copied().fold(0, u64::saturating_add).div_ceil(values.len().max(1) as u64)
 }
 

@@ -3,7 +3,7 @@
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
-use super::balance::{Members, SETTLE_AFTER, average, is_hot};
+use super::balance::{Members, SETTLE_AFTER, is_hot};
 use crate::check::Check;
 use crate::kit::{Judged, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
@@ -45,8 +45,8 @@ impl RowCheck for ConnectionHotspot {
         let Some(members) = Members::of(seen, false, at)? else {
             return Ok(Outcome::NotApplicable);
         };
-        let values = members.values(|one| one.get(server::CONNECTIONS))?;
-        let (own, average) = (values[0], average(&values));
+        let connections = |one: &Seen<'_, Server>| one.get(server::CONNECTIONS);
+        let (own, average) = (connections(seen)?, members.average(connections)?);
         if !is_hot((own, average), [&FACTOR, &LEAST], open, at) {
             return Ok(Outcome::Ok);
         }
@@ -56,6 +56,6 @@ impl RowCheck for ConnectionHotspot {
         let claim = Claim::new(Verb::HAVE, "far more connections than its peers", step)
             .run(Command::new("nats server report connections --host={server}"))
             .detail(format!("{}, against an average of {}", number(own), number(average)));
-        members.finding(claim, &values).into()
+        members.finding(claim, &members.values(connections)?).into()
     }
 }

@@ -4,7 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, link::route, server};
 use nats_hindsight_snapshot::Endpoint;
 
-use super::balance::{Members, SETTLE_AFTER, average, is_hot};
+use super::balance::{Members, SETTLE_AFTER, is_hot};
 use crate::check::Check;
 use crate::kit::{Hidden, Judged, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
@@ -48,8 +48,7 @@ impl RowCheck for SubscriptionHotspot {
         let Some(members) = Members::of(seen, false, at)? else {
             return Ok(Outcome::NotApplicable);
         };
-        let values = members.values(own_subscriptions)?;
-        let (own, average) = (values[0], average(&values));
+        let (own, average) = (own_subscriptions(seen)?, members.average(own_subscriptions)?);
         if !is_hot((own, average), [&FACTOR, &LEAST], open, at) {
             return Ok(Outcome::Ok);
         }
@@ -60,7 +59,7 @@ impl RowCheck for SubscriptionHotspot {
             .run(Command::new("nats server report connections --host={server} --sort=subs"))
             .detail(format!("{}, against an average of {}", number(own), number(average)))
             .explained_by("OPT_BALANCE_002", Subject::clone(seen.subject()));
-        members.finding(claim, &values).into()
+        members.finding(claim, &members.values(own_subscriptions)?).into()
     }
 }
 

@@ -3,7 +3,7 @@
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, jetstream, server};
 
-use super::balance::{Members, SETTLE_AFTER, average, is_hot};
+use super::balance::{Members, SETTLE_AFTER, is_hot};
 use crate::check::Check;
 use crate::kit::{Hidden, Judged, ON_SERVER_STREAMS, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
@@ -42,8 +42,7 @@ impl RowCheck for StreamReplicaCountImbalance {
 
     fn judge(seen: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
         let Some(members) = Members::of(seen, true, at)? else { return Ok(Outcome::NotApplicable) };
-        let values = members.values(streams)?;
-        let (own, average) = (values[0], average(&values));
+        let (own, average) = (streams(seen)?, members.average(streams)?);
         if !is_hot((own, average), [&FACTOR, &LEAST], open, at) {
             return Ok(Outcome::Ok);
         }
@@ -53,7 +52,7 @@ impl RowCheck for StreamReplicaCountImbalance {
         let claim = Claim::new(Verb::HAVE, "far more stream replicas than its peers", step)
             .run(Command::new("nats server report jetstream"))
             .detail(format!("{}, against an average of {}", number(own), number(average)));
-        members.finding(claim, &values).into()
+        members.finding(claim, &members.values(streams)?).into()
     }
 }
 

@@ -3,7 +3,7 @@
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
-use super::balance::{Members, SETTLE_AFTER, average, is_hot};
+use super::balance::{Members, SETTLE_AFTER, is_hot};
 use crate::check::Check;
 use crate::kit::{Judged, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
@@ -43,8 +43,8 @@ impl RowCheck for JetstreamStorageSkew {
 
     fn judge(seen: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
         let Some(members) = Members::of(seen, true, at)? else { return Ok(Outcome::NotApplicable) };
-        let values = members.values(|one| one.get(server::JS_STORAGE))?;
-        let (own, average) = (values[0], average(&values));
+        let storage = |one: &Seen<'_, Server>| one.get(server::JS_STORAGE);
+        let (own, average) = (storage(seen)?, members.average(storage)?);
         if !is_hot((own, average), [&FACTOR, &LEAST], open, at) {
             return Ok(Outcome::Ok);
         }
@@ -55,6 +55,6 @@ impl RowCheck for JetstreamStorageSkew {
             .run(Command::new("nats server report jetstream"))
             .detail(format!("{}, against an average of {}", bytes(own), bytes(average)))
             .explained_by("OPT_BALANCE_008", Subject::clone(seen.subject()));
-        members.finding(claim, &values).into()
+        members.finding(claim, &members.values(storage)?).into()
     }
 }

@@ -59,7 +59,6 @@ impl RowCheck for JetstreamStorageSaturationWithSkew {
         }
         let used = members.values(|one| Ok(level(one)?.percent()))?;
         let roomy = members
-            .0
             .iter()
             .zip(&used)
             .skip(1)

@@ -5,7 +5,8 @@ use nats_hindsight_model::rows::tables::{Server, server, stream};
 
 use crate::check::Check;
 use crate::kit::{
-    Always, Bad, Gain, Hidden, Judged, ON_SERVER_STREAMS, Outcome, RowCheck, Seen, neighbours, scan,
+    Always, Bad, Gain, Hidden, Judged, ON_SERVER_STREAMS, Outcome, RowCheck, Seen, per_cluster,
+    scan,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -71,11 +72,10 @@ impl RowCheck for UnderutilizedServer {
 
 /// Whether the cluster keeps its redundancy without a server.
 fn is_spare(seen: &Seen<'_, Server>) -> Result<bool, Hidden> {
-    let (mut others, mut with_jetstream) = (0, 0);
-    for other in neighbours(seen) {
-        others += 1;
-        with_jetstream += u64::from(other.has_jetstream()?);
-    }
+    let others = per_cluster(seen, (), |all, ()| all.len() - 1);
+    let with_jetstream = per_cluster(seen, (), |all, ()| {
+        all.iter().map(|one| one.has_jetstream().map(u64::from)).sum::<Result<u64, Hidden>>()
+    })? - u64::from(seen.has_jetstream()?);
     if !seen.has_jetstream()? || with_jetstream < 3 {
         return Ok(others >= 3 && !seen.has_jetstream()?);
     }

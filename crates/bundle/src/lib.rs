@@ -15,6 +15,8 @@ pub mod document;
 pub mod encoding;
 pub mod gather;
 #[doc(hidden)]
+pub mod holes;
+#[doc(hidden)]
 pub mod log;
 #[doc(hidden)]
 pub mod pasted;

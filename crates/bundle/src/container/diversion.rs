@@ -10,9 +10,7 @@ use super::compressed::StoredReader;
 use super::contents::Container;
 use super::entry::{Entry, Location, Refusal};
 use super::{local_header, tar};
-
-/// Bytes at the start of an entry by which the caller decides.
-const HEAD: u64 = 64 << 10;
+use crate::holes::Head;
 
 /// Takes the long entries that it wants.
 pub trait Diversion {
@@ -20,7 +18,7 @@ pub trait Diversion {
     fn least(&self) -> u64;
     /// Whether it wants the entry that begins like this.
     fn wants(&self, head: &[u8]) -> bool;
-    /// Reads the entry that has this [`Entry::offset`]. `whole` begins with `head`.
+    /// Reads the entry that has this [`Entry::offset`]. `whole` begins with `head`, after any hole.
     fn take(&mut self, offset: u64, head: &[u8], whole: &mut dyn Read);
 }
 
@@ -29,28 +27,32 @@ pub fn whole(source: &dyn ReadAt) -> impl Read {
     StoredReader::new(source, 0)
 }
 
-/// Offers an entry. Returns its head if it is not wanted.
-fn offer(to: &mut dyn Diversion, offset: u64, entry: &mut dyn Read) -> io::Result<Option<Vec<u8>>> {
-    let mut head = Vec::new();
-    entry.take(HEAD).read_to_end(&mut head)?;
-    if !to.wants(&head) {
-        return Ok(Some(head));
+/// Offers an entry, and returns whether it was taken.
+fn offer(to: &mut dyn Diversion, offset: u64, head: &Head, rest: &mut dyn Read) -> bool {
+    let start = &head.bytes[..head.bytes.len().min(64 << 10)];
+    let is_wanted = to.wants(start);
+    if is_wanted {
+        to.take(offset, start, &mut head.bytes.as_slice().chain(rest));
     }
-    to.take(offset, &head, &mut head.as_slice().chain(entry));
-    Ok(None)
+    is_wanted
 }
 
 impl Container {
     /// Offers the long entries that are still in the source. One that is taken is no problem of the container, however
     /// long it is.
-    pub(super) fn divert(&mut self, source: &dyn ReadAt, to: &mut dyn Diversion) {
+    pub(super) fn divert(&mut self, source: &dyn ReadAt, limits: &Limits, to: &mut dyn Diversion) {
+        let mut max_hole = limits.min_unpacked;
         let least = to.least();
         let is_long = |entry: &Entry| {
             entry.length > least && matches!(entry.refused, None | Some(Refusal::TooLong(_)))
         };
         for entry in self.entries.iter().filter(|entry| self.held.is_none() && is_long(entry)) {
-            let taken = open(source, entry).and_then(|mut it| offer(to, entry.offset(), &mut it));
-            if matches!(taken, Ok(None)) {
+            let Ok(mut rest) = open(source, entry) else { continue };
+            let mut head = Head::default();
+            max_hole = max_hole.saturating_add(entry.stored.saturating_mul(limits.max_ratio));
+            let filled = head.fill(&mut rest, max_hole);
+            max_hole = max_hole.saturating_sub(head.hole);
+            if filled.is_ok() && offer(to, entry.offset(), &head, &mut rest) {
                 self.problems.retain(|it| it.kind != "limit" || it.offset != Some(entry.offset()));
             }
         }
@@ -91,8 +93,9 @@ impl<R: Read> Read for Checked<R> {
 pub(super) struct Sifted<'a> {
     source: io::Take<&'a mut dyn Read>,
     to: &'a mut dyn Diversion,
-    /// Bytes that were read ahead, and how many more are passed on before the next header.
+    /// The header and the head that were read ahead, and how many more are passed on before the next header.
     ready: io::Cursor<Vec<u8>>,
+    head: Head,
     passing: u64,
     /// Bytes that were passed on.
     length: u64,
@@ -113,6 +116,7 @@ impl<'a> Sifted<'a> {
             source: source.take(budget),
             to,
             ready: io::Cursor::default(),
+            head: Head::default(),
             passing: 0,
             length: 0,
             failure: None,
@@ -129,11 +133,12 @@ impl<'a> Sifted<'a> {
                 return Ok(());
             }
             let least = self.to.least();
-            (&mut source).take(least).read_to_end(ready)?;
-            let head = &ready[..ready.len().min(64 << 10)];
-            if ready.len() as u64 > least && self.to.wants(head) {
-                self.to.take(0, head, &mut ready.as_slice().chain(&mut source));
-                ready.clear();
+            self.head.bytes = std::mem::take(ready);
+            self.head.fill(&mut source, u64::MAX)?;
+            let missing = least.saturating_add(1).saturating_sub(self.head.length());
+            (&mut source).take(missing).read_to_end(&mut self.head.bytes)?;
+            if self.head.length() > least && offer(self.to, 0, &self.head, &mut source) {
+                self.head = Head::default();
                 self.source.set_limit(0);
             }
             return Ok(());
@@ -143,11 +148,12 @@ impl<'a> Sifted<'a> {
             return Ok(());
         }
         let mut entry = (&mut source).take(length);
-        if let Some(head) = offer(self.to, self.length + tar::BLOCK as u64, &mut entry)? {
-            self.passing -= head.len() as u64;
-            ready.extend(head);
+        self.head.fill(&mut entry, u64::MAX)?;
+        if !offer(self.to, self.length + tar::BLOCK as u64, &self.head, &mut entry) {
+            self.passing -= self.head.length();
             return Ok(());
         }
+        self.head = Head::default();
         let unread = entry.limit() + (std::mem::take(&mut self.passing) - length);
         tar::make_empty(ready);
         io::copy(&mut source.take(unread), &mut io::sink()).map(drop)
@@ -156,13 +162,14 @@ impl<'a> Sifted<'a> {
 
 impl Read for Sifted<'_> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        let is_drained = self.ready.position() == self.ready.get_ref().len() as u64;
+        let is_drained =
+            self.ready.position() == self.ready.get_ref().len() as u64 && self.head.length() == 0;
         if is_drained && self.passing == 0 && self.failure.is_none() {
             let mut ready = Vec::new();
             self.failure = self.next_entry(&mut ready).err();
             self.ready = io::Cursor::new(ready);
         }
-        let mut count = self.ready.read(into)?;
+        let mut count = (&mut self.ready).chain(&mut self.head).read(into)?;
         if count == 0 {
             self.failure.take().map_or(Ok(()), Err)?;
             count = (&mut self.source).take(self.passing).read(into)?;

@@ -61,7 +61,7 @@ impl Container {
     ) -> io::Result<Option<Self>> {
         let mut container = Self::list(source, limits, Some(to))?;
         if let Some(container) = &mut container {
-            container.divert(source, to);
+            container.divert(source, limits, to);
         }
         Ok(container)
     }

@@ -11,9 +11,12 @@ use super::stream::MAX_LINE;
 /// Most columns.
 const MAX_COLUMNS: usize = 256;
 
+const DELIMITERS: &[u8] = b",;\t";
+
 /// A table that is read line by line. A cell may span lines.
 pub(super) struct Table {
     reader: Reader,
+    delimiter: u8,
     /// Empty until the names of the columns are read.
     keys: Vec<Key>,
     cells: Vec<u8>,
@@ -47,14 +50,29 @@ impl Table {
                 && !is_prose
                 && (keys().any(|key| key == Key::Text) || lines().nth(1).is_some_and(in_cell))
         };
-        b",;\t".iter().copied().find(is_table).map(|delimiter| Self {
+        DELIMITERS.iter().copied().find(is_table).map(|delimiter| Self {
             reader: ReaderBuilder::new().delimiter(delimiter).build(),
+            delimiter,
             keys: Vec::new(),
             cells: vec![0; 2 * MAX_LINE],
             ends: vec![0; MAX_COLUMNS],
             filled: (0, 0),
             first: 0,
         })
+    }
+
+    /// The table that begins with this line, if it names a column for the text of a line.
+    pub(super) fn below(names: &[u8]) -> Option<Self> {
+        memchr::memchr3(b',', b';', b'\t', names)?;
+        let mut table = Self::of(names)?;
+        table.add(names, 0, &mut |_, _, _| {});
+        table.keys.contains(&Key::Text).then_some(table)
+    }
+
+    /// Whether a line belongs to a table that stands in other text.
+    pub(super) fn continues(&self, line: &[u8]) -> bool {
+        let is_plain = Header::parse(line).is_some() && self.keys.first() != Some(&Key::Text);
+        self.filled != (0, 0) || line.is_empty() || (line.contains(&self.delimiter) && !is_plain)
     }
 
     /// Reads the next line of the file.
@@ -100,5 +118,26 @@ impl Table {
             }
         }
         sink(record, named.or(found).unwrap_or_default(), self.first);
+    }
+}
+
+/// A row that was pasted without the names of its columns, up to the end of the server's line and with single quotes.
+pub(super) fn lone_row(row: &[u8]) -> Option<Vec<u8>> {
+    let start = memchr::memchr_iter(b'"', row).find(|at| row.get(at + 1) == Some(&b'['))?;
+    let (before, mut rest) = row.split_at(start + 1);
+    Header::parse(rest)?;
+    if Header::find(before).is_some() || before.contains(&b'{') {
+        return None;
+    }
+    let mut line = before.to_vec();
+    loop {
+        let quote = memchr::memchr(b'"', rest)?;
+        line.extend(&rest[..quote]);
+        match rest.get(quote + 1) {
+            Some(b'"') => line.push(b'"'),
+            Some(next) if !DELIMITERS.contains(next) => return None,
+            _ => return Some(line),
+        }
+        rest = &rest[quote + 2..];
     }
 }

@@ -16,12 +16,14 @@ const MAX_BETWEEN: usize = 16 << 20;
 /// Gets what an export says of a line, its text, and the line of the file.
 pub(super) type Sink<'a> = dyn FnMut(Record, &[u8], u64) + 'a;
 
-/// Reads one line that is an object. Returns whether it is one. A comma may follow, as in a list.
-pub(super) fn object(line: &[u8], number: u64, sink: &mut Sink<'_>) -> bool {
+/// Reads one line that is an object. `record` has the labels of its wrapper. A comma may follow, as in a list.
+pub(super) fn object(line: &[u8], record: Record, number: u64, sink: &mut Sink<'_>) {
     let place = Place { line: Cell::new(number), since: Cell::new(0) };
     let mut walk = Walk { sink, place: &place };
-    let seed = Seed { walk: &mut walk, open: &mut Open::default(), at: At::Item };
-    seed.deserialize(&mut serde_json::Deserializer::from_slice(line)).is_ok()
+    let seed =
+        Seed { walk: &mut walk, open: &mut Open { record, ..Open::default() }, at: At::Item };
+    // A line that gives nothing to the sink is read as text.
+    let _ = seed.deserialize(&mut serde_json::Deserializer::from_slice(line));
 }
 
 /// Reads the labels in a cell of a table.

@@ -6,55 +6,23 @@ use std::io::{self, Read};
 use memchr::memmem;
 use smol_str::SmolStr;
 
-use super::csv::Table;
+use super::csv::{self, Table};
 use super::header::{Header, Level};
-use super::message::Message;
+use super::line::{Line, Origin};
 use super::record::Record;
-use super::stamp::Stamp;
 use super::stream::{MAX_LINE, each_line, without_colours};
+use super::torn::{Torn, without_cut_value};
 use super::{json, wrapper};
+use crate::holes::Collapsed;
+
+/// Most JSON records inside each other.
+const MAX_NESTING: usize = 4;
 
 /// Most labels of no fixed form that are remembered, to find them in front of lines without a header.
 const MAX_LABELS: usize = 256;
 
 /// How a payload ends that the server did not quote.
 const PAYLOAD_END: &[u8] = b"%!q(MISSING)]";
-
-/// Who wrote a line, as far as its form shows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Origin {
-    /// It has the header of nats-server.
-    Server,
-    /// It has a level but no process id, like the lines of other programs.
-    Unsure,
-    /// It has the tag of nats-server: a message without a header, or a line of standard error.
-    Syslog,
-    /// systemd, the kernel or compose, about a process that may be a server.
-    Supervisor,
-    /// It has no header: standard error of the server, another program, or prose.
-    Bare,
-    /// It belongs to a payload or to the line before. Only its number is given.
-    Skipped,
-}
-
-/// One line.
-#[derive(Clone, Copy, Debug)]
-pub struct Line<'a> {
-    /// Its place in the file, from 1.
-    pub number: u64,
-    pub origin: Origin,
-    /// The pod, container or host that the wrapper names; empty if it names none.
-    pub label: &'a str,
-    /// What tells that one from others of its name.
-    pub within: [&'a str; 2],
-    /// The time that the wrapper gives.
-    pub stamp: Option<Stamp>,
-    pub pid: Option<i64>,
-    /// The time that the server gives, in microseconds since 1970 on its clock.
-    pub time: Option<i64>,
-    pub level: Option<Level>,
-    pub message: &'a [u8],
-}
 
 /// The order of the lines in a file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -69,6 +37,8 @@ pub enum Order {
 pub struct Summary {
     /// Whether the whole file is JSON or CSV, and so holds nothing but the log.
     pub is_export: bool,
+    /// The first line that is torn or has NUL bytes. A hole at the start of a file has cost nothing, and does not count.
+    pub damaged_at: Option<u64>,
     /// Why the rest was not read.
     pub failure: Option<io::Error>,
 }
@@ -100,11 +70,23 @@ pub fn read(
     max_payload: u64,
     each: &mut dyn FnMut(&Line<'_>),
 ) -> Summary {
+    let source = &mut Collapsed::new(source);
     let mut head = Vec::new();
     let failure = source.take(MAX_LINE as u64 + 1).read_to_end(&mut head).err();
     let mut source = head.as_slice().chain(source);
-    let (payload, is_rest, labels) = (None, false, Vec::new());
-    let mut reader = Reader { each, order, max_payload, payload, is_rest, labels, parts: None };
+    let mut reader = Reader {
+        each,
+        order,
+        max_payload,
+        payload: None,
+        parts: None,
+        is_rest: false,
+        labels: Vec::new(),
+        table: None,
+        nesting: 0,
+        was_bare: false,
+        damaged_at: None,
+    };
     let mut number = 0;
     let (is_export, result) = if json::is_document(&head) {
         (true, json::documents(&mut source, &mut |it, text, at| reader.exported(it, text, at)))
@@ -119,12 +101,12 @@ pub fn read(
     } else {
         let result = each_line(&mut source, |line| {
             number += 1;
-            reader.line_or_part(line, number);
+            reader.text_line(line, number);
         });
         reader.join_parts(number);
         (false, result)
     };
-    Summary { is_export, failure: failure.or(result.err()) }
+    Summary { is_export, damaged_at: reader.damaged_at, failure: failure.or(result.err()) }
 }
 
 struct Reader<'a> {
@@ -139,28 +121,47 @@ struct Reader<'a> {
     is_rest: bool,
     /// Labels of no fixed form that stood in front of a header.
     labels: Vec<Box<[u8]>>,
-}
-
-impl<'a> Line<'a> {
-    fn new(number: u64, origin: Origin, message: &'a [u8]) -> Self {
-        let (stamp, pid, time, level) = (None, None, None, None);
-        Self { number, origin, label: "", within: [""; 2], stamp, pid, time, level, message }
-    }
-
-    fn with_header(number: u64, header: Header, message: &'a [u8]) -> Self {
-        let origin = if header.pid.is_some() { Origin::Server } else { Origin::Unsure };
-        let (pid, time, level) = (header.pid, header.time, Some(header.level));
-        Self { pid, time, level, ..Self::new(number, origin, message) }
-    }
-
-    fn begins_payload(&self) -> bool {
-        let is_trace = self.level == Some(Level::Trace);
-        (is_trace || self.origin == Origin::Syslog)
-            && Message::of(self.message).begins_payload(is_trace)
-    }
+    /// The table under way, if it stands below a title or in a code block.
+    table: Option<Table>,
+    /// The number of JSON records around the current text.
+    nesting: usize,
+    /// Whether the previous line was [`Origin::Bare`] and outside a payload.
+    was_bare: bool,
+    damaged_at: Option<u64>,
 }
 
 impl Reader<'_> {
+    /// A line of a text file, which may have a hole or belong to a table.
+    fn text_line(&mut self, mut line: &[u8], number: u64) {
+        if let Some(hole) = memchr::memchr(0, line) {
+            self.damaged_at.get_or_insert(number);
+            let front = &line[..hole];
+            self.line_or_part(without_cut_value(front), number);
+            // A trace has the bytes of a client as they came.
+            if Header::find(front).is_some_and(|(_, header, _)| header.level < Level::Info) {
+                return;
+            }
+            line = line.rsplit(|byte| *byte == 0).next().unwrap_or_default();
+        }
+        if self.table.is_some() && self.row(line.trim_ascii(), number) {
+            return;
+        }
+        self.line_or_part(line, number);
+        if std::mem::take(&mut self.was_bare) {
+            self.table = Table::below(line.trim_ascii());
+        }
+    }
+
+    /// Reads a line of the table under way. Returns `false` if that table has ended.
+    fn row(&mut self, line: &[u8], number: u64) -> bool {
+        let Some(mut table) = self.table.take().filter(|it| it.continues(line)) else {
+            return false;
+        };
+        table.add(line, number, &mut |record, text, at| self.exported(record, text, at));
+        self.table = Some(table);
+        true
+    }
+
     /// CRI-O splits a line wherever a read of the pipe ends, so the first part may lack any of its words.
     fn line_or_part(&mut self, line: &[u8], number: u64) {
         let part = wrapper::part(line).filter(|_| self.order == Order::OldestFirst);
@@ -189,7 +190,6 @@ impl Reader<'_> {
         }
     }
 
-    /// A line of a text file.
     fn line(&mut self, line: &[u8], number: u64) {
         let line = line.trim_ascii_end();
         // Nearly all lines of nearly all logs have no wrapper.
@@ -198,20 +198,34 @@ impl Reader<'_> {
             return self.deliver(&Line::with_header(number, header, message));
         }
         let line = line.trim_ascii_start();
+        if !self.object(&Record::default(), line, number) {
+            self.wrapped(Record::default(), csv::lone_row(line).as_deref().unwrap_or(line), number);
+        }
+    }
+
+    /// Reads a text as a JSON record inside a wrapper. Returns whether it is one and has a line.
+    fn object(&mut self, outer: &Record, text: &[u8], number: u64) -> bool {
+        let text = text.trim_ascii();
+        let is_object =
+            text.strip_prefix(b"{").is_some_and(|it| it.trim_ascii_start().starts_with(b"\""));
+        if !is_object || self.nesting == MAX_NESTING || text.ends_with(PAYLOAD_END) {
+            return false;
+        }
         let mut has_text = false;
-        if line.starts_with(b"{\"") {
-            json::object(line, number, &mut |record, text, number| {
-                has_text = true;
-                self.exported(record, text, number);
-            });
-        }
-        if !has_text {
-            self.wrapped(Record::default(), line, number);
-        }
+        self.nesting += 1;
+        json::object(text, outer.inherited(), number, &mut |record, text, number| {
+            has_text = true;
+            self.exported(Record { stamp: record.stamp.or(outer.stamp), ..record }, text, number);
+        });
+        self.nesting -= 1;
+        has_text
     }
 
     /// The text of an object or a row. What follows a line break in it belongs to its first line.
     fn exported(&mut self, record: Record, text: &[u8], number: u64) {
+        if self.object(&record, text, number) {
+            return;
+        }
         let (first, rest) = text.split_at(memchr::memchr(b'\n', text).unwrap_or(text.len()));
         self.wrapped(record, first.trim_ascii_end(), number);
         if rest.trim_ascii_end().ends_with(PAYLOAD_END) {
@@ -222,6 +236,14 @@ impl Reader<'_> {
     fn wrapped(&mut self, mut record: Record, text: &[u8], number: u64) {
         let plain = memchr::memchr(0x1b, text).map(|_| without_colours(text));
         let line = self.unwrap(&mut record, plain.as_deref().unwrap_or(text), number);
+        let has_prefix = line.message.len() < text.len();
+        if has_prefix
+            && !self.is_rest
+            && matches!(line.origin, Origin::Bare | Origin::Syslog)
+            && self.object(&record, line.message, number)
+        {
+            return;
+        }
         let is_cut = record.is_partial && self.order == Order::OldestFirst;
         if std::mem::replace(&mut self.is_rest, is_cut) {
             self.payload = self.payload.filter(|_| !line.message.ends_with(PAYLOAD_END));
@@ -233,7 +255,8 @@ impl Reader<'_> {
 
     fn unwrap<'t>(&mut self, record: &mut Record, text: &'t [u8], number: u64) -> Line<'t> {
         let is_whole = Header::parse(text).is_some() || !record.program.is_empty();
-        let rest = if is_whole { text } else { wrapper::strip(text, record) };
+        let rest =
+            if is_whole { wrapper::without_mark(text) } else { wrapper::strip(text, record) };
         if let Some((header, message)) = Header::parse(rest) {
             return Line::with_header(number, header, message);
         }
@@ -269,8 +292,29 @@ impl Reader<'_> {
         }
     }
 
-    /// Hands on a line, unless it is a part of a payload. Such a line can look like any other.
+    /// Hands on a line, or the two that a failed write has joined.
     fn deliver(&mut self, line: &Line<'_>) {
+        self.was_bare = line.origin == Origin::Bare && self.payload.is_none();
+        if line.origin == Origin::Server
+            && line.level >= Some(Level::Info)
+            && self.payload.is_none()
+            && let Some(Torn { front, next }) = Torn::of(line.message)
+        {
+            self.damaged_at.get_or_insert(line.number);
+            self.deliver_one(&Line { message: front, ..*line });
+            if let Some((Header { pid, time, level }, message)) = next
+                && self.order == Order::OldestFirst
+            {
+                let message = Torn::of(message).map_or(message, |torn| torn.front);
+                self.deliver_one(&Line { pid, time, level: Some(level), message, ..*line });
+            }
+        } else {
+            self.deliver_one(line);
+        }
+    }
+
+    /// Hands on a line, unless it is a part of a payload. Such a line can look like any other.
+    fn deliver_one(&mut self, line: &Line<'_>) {
         let ends = || line.message.ends_with(PAYLOAD_END);
         let is_forward = self.order == Order::OldestFirst;
         let is_inside = match self.payload {

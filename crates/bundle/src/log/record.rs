@@ -27,17 +27,26 @@ impl Key {
     pub(super) fn named(name: &str) -> Self {
         // Exports to CSV flatten `kubernetes.pod_name`.
         match name.rsplit('.').next().unwrap_or(name).trim_start_matches('@') {
-            "log" | "line" | "Line" | "MESSAGE" | "message" | "Message" | "textPayload" => {
-                Self::Text
+            "log" | "line" | "Line" | "MESSAGE" | "message" | "Message" | "textPayload"
+            | "LogMessage" | "LogEntry" | "_raw" | "_msg" | "short_message" => Self::Text,
+            "time"
+            | "Time"
+            | "timestamp"
+            | "ts"
+            | "tsNs"
+            | "Date"
+            | "__REALTIME_TIMESTAMP"
+            | "TimeGenerated"
+            | "TimeGenerated [UTC]"
+            | "_time" => Self::Time,
+            "pod" | "pod_name" | "podName" | "PodName" | "k8s_pod_name" => Self::Pod,
+            "namespace" | "namespace_name" | "PodNamespace" | "k8s_namespace_name" => {
+                Self::Namespace
             }
-            "time" | "Time" | "timestamp" | "ts" | "tsNs" | "Date" | "__REALTIME_TIMESTAMP" => {
-                Self::Time
-            }
-            "pod" | "pod_name" | "podName" | "k8s_pod_name" => Self::Pod,
-            "namespace" | "namespace_name" | "k8s_namespace_name" => Self::Namespace,
-            "container" | "container_name" | "containerName" | "k8s_container_name"
-            | "CONTAINER_NAME" | "compose_service" => Self::Container,
-            "_HOSTNAME" | "host" | "hostname" | "instance" | "logStreamName" => Self::Host,
+            "container" | "container_name" | "containerName" | "ContainerName"
+            | "k8s_container_name" | "CONTAINER_NAME" | "compose_service" => Self::Container,
+            "_HOSTNAME" | "host" | "hostname" | "instance" | "logStreamName" | "logStream"
+            | "Computer" => Self::Host,
             "SYSLOG_IDENTIFIER" => Self::Program,
             "_PID" => Self::Pid,
             "PRIORITY" => Self::Priority,
@@ -78,6 +87,14 @@ impl Record {
             Key::Priority => self.level = number(value).and_then(Level::of_priority),
             Key::Text | Key::Time | Key::Other => {}
         }
+    }
+
+    /// What also holds for a record inside this one. Any other tag of syslog than the server's is that of a log shipper.
+    pub(super) fn inherited(&self) -> Self {
+        if self.is_server() {
+            return self.clone();
+        }
+        Self { program: SmolStr::default(), pid: None, level: None, ..self.clone() }
     }
 
     /// The pod, container or host that wrote the line, and what tells it from others of that name.

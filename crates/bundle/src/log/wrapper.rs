@@ -21,7 +21,7 @@ static PARTS: [Part; 7] = [time, kubectl, runtime, priority, syslog, labels, com
 /// Moves the parts at the start of a line into a record, and returns the rest.
 pub(super) fn strip<'a>(mut line: &'a [u8], record: &mut Record) -> &'a [u8] {
     for _ in 0..MAX_PARTS {
-        line = line.trim_ascii_start();
+        line = without_mark(line.trim_ascii_start());
         let Some(rest) = PARTS.iter().find_map(|part| part(line, record)) else { break };
         line = rest;
         // Behind the tag of syslog, everything is the message.
@@ -29,7 +29,12 @@ pub(super) fn strip<'a>(mut line: &'a [u8], record: &mut Record) -> &'a [u8] {
             break;
         }
     }
-    line
+    without_mark(line)
+}
+
+/// RFC 5424 allows a byte order mark before the message, and files that were joined keep theirs.
+pub(super) fn without_mark(text: &[u8]) -> &[u8] {
+    text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text)
 }
 
 /// The first word of a text, and the rest.

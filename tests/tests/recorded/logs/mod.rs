@@ -1,6 +1,7 @@
 //! Server logs, alone and beside epochs, through the real binary. `fixtures/logs/README.md` describes the recordings.
 
 mod clocks;
+mod damaged;
 mod lines;
 mod outputs;
 mod stories;
@@ -30,7 +31,7 @@ fn name_of(path: &Path) -> String {
 }
 
 /// The logs of a case by the names of their servers.
-fn logs_of(name: &str) -> BTreeMap<String, String> {
+pub(crate) fn logs_of(name: &str) -> BTreeMap<String, String> {
     let files = sorted_entries(&case(name));
     let log = |path: &PathBuf| {
         Some((name_of(path).strip_suffix(".log")?.to_owned(), fs::read_to_string(path).unwrap()))
@@ -92,7 +93,7 @@ pub(crate) fn finding<'a>(report: &'a Value, code: &str) -> &'a Value {
 }
 
 /// A log of the server `s1` that starts at noon. Each line is the seconds since then, a level and a message.
-fn composed(lines: &[(u32, &str)]) -> String {
+pub(crate) fn composed(lines: &[(u32, &str)]) -> String {
     let banner = [
         "[INF] Starting nats-server",
         "[INF]   Version:  2.14.6",

@@ -64,6 +64,10 @@ fn journal(it: &Line) -> Value {
     })
 }
 
+fn fluent_bit(it: &Line) -> String {
+    json!({ "time": it.time, "stream": "stderr", "log": it.text, "kubernetes": { "pod_name": it.server } }).to_string()
+}
+
 /// Wrappers that put all servers into one file.
 const SHARED: &[(&str, Wrap)] = &[
     ("kubectl --prefix", |it| format!("[pod/{}/nats] {}", it.server, it.text)),
@@ -110,8 +114,28 @@ const SHARED: &[(&str, Wrap)] = &[
     ("logcli -o jsonl", |it| {
         json!({ "labels": { "pod": it.server }, "line": it.text, "timestamp": it.time }).to_string()
     }),
-    ("Fluent Bit", |it| {
-        json!({ "time": it.time, "stream": "stderr", "log": it.text, "kubernetes": { "pod_name": it.server } }).to_string()
+    ("Fluent Bit", fluent_bit),
+    ("Fluent Bit in Loki", |it| {
+        json!({ "line": fluent_bit(it), "timestamp": it.time }).to_string()
+    }),
+    ("Fluent Bit in logcli", |it| format!("{} {{job=\"logs\"}} {}", it.time, fluent_bit(it))),
+    ("Fluent Bit in syslog", |it| {
+        format!("<14>1 {} node fluent-bit 9 - - {}", it.time, fluent_bit(it))
+    }),
+    ("Azure", |it| {
+        json!({ "TimeGenerated": it.time, "PodName": it.server, "LogMessage": it.text }).to_string()
+    }),
+    ("the journal in Splunk", |it| {
+        json!({ "result": { "_raw": journal(it).to_string(), "_time": it.time } }).to_string()
+    }),
+    ("RFC 5424 with a byte order mark", |it| {
+        let (message, severity) = it.bare();
+        format!(
+            "<{severity}>1 {:.6} {} nats-server {} - - \u{feff}{message}",
+            it.time,
+            it.server,
+            it.pid()
+        )
     }),
 ];
 
@@ -154,13 +178,13 @@ fn separate(lines: &[Line], path: &str, wrap: Wrap) -> Files {
     ["a1", "a2", "a3"].map(|server| (path.replace("{}", server), of(server))).into()
 }
 
-fn gzip(bytes: &[u8]) -> Vec<u8> {
+pub(super) fn gzip(bytes: &[u8]) -> Vec<u8> {
     let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
     packed.write_all(bytes).unwrap();
     packed.finish().unwrap()
 }
 
-fn zip(files: &Files) -> Vec<u8> {
+pub(super) fn zip(files: &Files) -> Vec<u8> {
     let mut zip = zip::ZipWriter::new(std::io::Cursor::new(Vec::new()));
     for (name, bytes) in files {
         zip.start_file(name.as_str(), zip::write::SimpleFileOptions::default()).unwrap();
@@ -169,7 +193,7 @@ fn zip(files: &Files) -> Vec<u8> {
     zip.finish().unwrap().into_inner()
 }
 
-fn tar(files: &Files) -> Vec<u8> {
+pub(super) fn tar(files: &Files) -> Vec<u8> {
     let folder = folder(files.clone());
     let names = files.iter().map(|(name, _)| name);
     let tar = std::process::Command::new("tar")
@@ -228,7 +252,7 @@ fn repacked(plain: &Files) -> Vec<(String, Files)> {
 }
 
 /// Each finding with its subject and the second at which it began.
-fn outline(files: Files) -> Vec<String> {
+pub(super) fn outline(files: Files) -> Vec<String> {
     let report = run(folder(files), &["analyze", ".", "--format", "json"]).report();
     let line = |it: &Value| {
         format!(
@@ -294,4 +318,21 @@ fn what_precedes_the_cut_in_a_compressed_log_is_kept() {
     let report = report(folder([("a1.log.gz", &log[..log.len() - 40])]), &[]);
     assert!(codes(&report).contains("JETSTREAM_008"));
     assert!(report.to_string().contains("partly_read"));
+}
+
+#[test]
+fn a_table_is_read_wherever_it_stands() {
+    let slow = r#"[INF] 10.0.0.9:5000 - cid:7 - "v1.3.0:go:w" - Slow Consumer Detected: MaxPending of 1 Exceeded"#;
+    let log = composed(&[(600, slow)]);
+    let rows: String =
+        log.lines().flat_map(|line| ["1,".to_owned(), csv(line), ",x\n".to_owned()]).collect();
+    let expected = outline(vec![("sent".to_owned(), log.into())]);
+    assert!(expected.concat().contains("SERVER_004"));
+    for text in [
+        format!("Explore,,\n\nid,Line,job\n{rows}"),
+        format!("Hello, see below.\n```csv\n\"id\",\"Line\",\"job\"\n{rows}```\nThanks\n"),
+        format!("Some rows:\n{rows}"),
+    ] {
+        assert_eq!(outline(vec![("sent".to_owned(), text.clone().into())]), expected, "{text}");
+    }
 }

@@ -5,16 +5,21 @@ use std::sync::Arc;
 
 use nats_hindsight_bundle::container::{Diversion, whole};
 use nats_hindsight_bundle::encoding;
+use nats_hindsight_bundle::holes::Head;
 use nats_hindsight_bundle::log::{self, MAX_LINE, Origin};
 use nats_hindsight_snapshot::format::Limits;
+use nats_hindsight_snapshot::format::source::read_up_to;
 
-use super::{Candidate, Found};
+use super::{Candidate, Found, HEAD};
 use crate::intake::digest::InputDigest;
 use crate::intake::input::{FileState, InputSource, Outcome};
 use crate::logs::{Copier, Folder, LogFile};
 
 /// A file with more bytes than this is a log if its first 64 KiB have a line of a server, and then holds nothing else.
 pub(super) const SMALL: u64 = 4 << 20;
+
+/// Most NUL bytes that are skipped at the start of a file that does not end like a log. It may be the image of a disk.
+const MAX_HOLE: u64 = 256 << 20;
 
 /// How logs are read.
 #[derive(Clone, Copy)]
@@ -29,6 +34,8 @@ pub(in crate::intake) struct Folded {
     file: Arc<LogFile>,
     /// Why the rest of it was not read.
     failure: Option<String>,
+    /// The first line that is torn or has NUL bytes.
+    damaged_at: Option<u64>,
 }
 
 /// Folds a log in UTF-8. `on_line` gets the number of each line that belongs to it. Also returns whether the whole
@@ -53,7 +60,10 @@ fn fold(
     let failure = summary.failure.map(|error| error.to_string());
     let mut file = folder.finish()?;
     file.copy = copy;
-    Some((Folded { file: Arc::new(file), failure }, summary.is_export))
+    Some((
+        Folded { file: Arc::new(file), failure, damaged_at: summary.damaged_at },
+        summary.is_export,
+    ))
 }
 
 /// Whether the start of a file has a line that certainly is from a server.
@@ -72,13 +82,43 @@ pub(super) fn stream(head: &[u8], source: &mut dyn Read, how: Reading<'_>) -> Op
     Some(fold(text.as_bytes(), &mut log::decoded(head, source), how, |_| {})?.0)
 }
 
-/// Opens a large file that is a log.
+/// Whether the start of a file is text, apart from NUL bytes.
+pub(super) fn is_text_with_holes(head: &[u8]) -> bool {
+    let rest = || head.iter().copied().filter(|byte| *byte != 0).collect::<Vec<u8>>();
+    encoding::is_text(head) || encoding::is_text(&rest())
+}
+
+/// The first 64 KiB of a file after the hole that it may begin with.
+pub(super) fn head_of(input: &InputSource) -> io::Result<Vec<u8>> {
+    let (source, mut head) = (input.open()?, Head::default());
+    let mut rest = whole(source.as_ref());
+    head.fill(&mut rest, MAX_HOLE)?;
+    if head.hole >= MAX_HOLE {
+        let mut end = Vec::new();
+        read_up_to(
+            source.as_ref(),
+            input.size.saturating_sub(MAX_LINE as u64),
+            MAX_LINE,
+            &mut end,
+        )?;
+        if is_log(&end) {
+            head.fill(&mut rest, u64::MAX)?;
+        }
+    }
+    Ok(head.bytes)
+}
+
+/// Opens a log that is large, or has a hole near its start.
 pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
-    if file.input.size <= SMALL {
+    let is_small = file.input.size <= SMALL;
+    if is_small && encoding::is_text(&file.input.read_up_to(HEAD)?) {
         return Ok(None);
     }
-    let head = file.input.read_up_to(MAX_LINE as u64)?;
-    if !is_log(&head) {
+    let head = head_of(file.input)?;
+    // Standard error may hold only a crash dump, which has no header.
+    let may_be_log =
+        is_log(&head) || (is_small && is_text_with_holes(&head) && log::may_hold_lines(&head));
+    if !may_be_log {
         return Ok(None);
     }
     let (digest, source) = (InputDigest::begin(file.input)?, file.input.open()?);
@@ -156,15 +196,27 @@ impl Folded {
             String::new()
         };
         let what = format!("a log of nats-server: {}{others}", count(lines));
-        let thinned = "it has so many starts or bursts of lines that later ones were merged, and their times are less exact";
-        let cut =
-            self.failure.as_ref().map(|why| ("log_cut", format!("the rest is not read: {why}")));
-        let lost = cut.or(is_thinned.then(|| ("limit", thinned.to_owned())));
-        let outcome = match &lost {
-            Some((_, why)) => Outcome::new(FileState::PartlyRead, format!("{what}; {why}"), ""),
+        let mut problems = Vec::new();
+        if let Some(why) = &self.failure {
+            problems.push(input.problem("log_cut", format!("the rest is not read: {why}")));
+        }
+        if is_thinned {
+            let text = "it has more processes or bursts of lines than are kept, so findings may be missing or seem to last longer than they did";
+            problems.push(input.problem("limit", text));
+        }
+        let outcome = match problems.first() {
+            Some(problem) => {
+                Outcome::new(FileState::PartlyRead, format!("{what}; {}", problem.text), "")
+            }
             None => Outcome::read(what),
         };
-        let problems = lost.map(|(kind, text)| input.problem(kind, text)).into_iter().collect();
+        // All of the file was read, and sending it again would not bring the lost lines back.
+        if let Some(line) = self.damaged_at {
+            let text = format!(
+                "line {line} is torn or has NUL bytes, as after a full disk or a power failure, so lines may be missing there"
+            );
+            problems.push(input.problem("log_damaged", text));
+        }
         Found {
             kind: "log",
             outcome,

@@ -69,7 +69,7 @@ static KINDS: &[Kind] = &[
     kind(is_encrypted, Open::Unsupported("encrypted data", "decrypt it and pass the result")),
     kind(redaction::begins, Open::With(redaction::open)),
     kind(encoding::is_text, Open::With(platform::open)),
-    kind(encoding::is_text, Open::With(log::open)),
+    kind(log::is_text_with_holes, Open::With(log::open)),
     kind(|_| true, Open::With(snapshot::open)),
     kind(archive::is_zstd, Open::With(archive::open)),
     kind(archive::begins, Open::Unsupported("an archive that is damaged", "ask for it again")),

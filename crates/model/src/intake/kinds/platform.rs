@@ -142,7 +142,7 @@ fn evidence_in(dump: &Candidate<'_>, file: &InputSource) -> io::Result<Vec<Input
         archive::begins(&head) || archive::is_zstd(&head) || is_snapshot_name(file.name.as_ref());
     let is_evidence = matches!(file.content, Content::Folded(_) | Content::Unpacked(_))
         || is_recording
-        || log::is_log(&head)
+        || log::is_log(&log::head_of(file)?)
         || is_reply();
     Ok(is_evidence.then(|| file.clone()).into_iter().collect())
 }

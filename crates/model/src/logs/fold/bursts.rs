@@ -10,17 +10,13 @@ use nats_hindsight_bundle::log::Order;
 use super::fragment::Fragment;
 use super::said::Said;
 use super::strand::NO_TIME;
+use super::thinning::{self, KEPT};
 use crate::logs::SECOND;
 use crate::logs::burst::{About, Burst, Place};
-use crate::logs::catalogue::{CATALOGUE, Entry, Folding, Kind};
+use crate::logs::catalogue::{Entry, Folding};
 use crate::logs::mask::cut;
 use crate::logs::matcher::Values;
 use crate::logs::tally::Tally;
-
-/// From this many bursts in a file on, a kind that has `ALWAYS` of them gets no more: its lines are added to the last
-/// burst about their subject, or else to one that names no subject. So a flood of one kind does not hide another.
-const MAX_BURSTS: usize = 30_000;
-const ALWAYS: usize = 500;
 
 /// Attempts to connect are a second apart, and those of one route pool much less.
 const NEXT_ROUND: u64 = 900_000;
@@ -28,7 +24,8 @@ const NEXT_ROUND: u64 = 900_000;
 /// The latest burst about a subject.
 #[derive(Clone, Copy)]
 struct Open {
-    /// Its place in its fragment.
+    /// Its fragment, and its place in that.
+    fragment: usize,
     at: usize,
     /// The cures of the fragment when its last line came, and the number in that line.
     cures: u64,
@@ -39,21 +36,50 @@ pub(super) struct Bursts {
     order: Order,
     /// By a hash of fragment, kind and subject.
     open: HashMap<u64, Open, FixedState>,
-    /// How many there are of each kind, and in all.
-    counts: Vec<usize>,
-    total: usize,
+    /// How many more may begin before they are thinned.
+    room: usize,
     is_thinned: bool,
     no_file: Arc<str>,
 }
 
 impl Bursts {
     pub(super) fn new(order: Order) -> Self {
-        let (open, counts) = (HashMap::default(), vec![0; CATALOGUE.len()]);
-        Self { order, open, counts, total: 0, is_thinned: false, no_file: "".into() }
+        Self {
+            order,
+            open: HashMap::default(),
+            room: KEPT + KEPT / 3,
+            is_thinned: false,
+            no_file: "".into(),
+        }
     }
 
     pub(super) const fn is_thinned(&self) -> bool {
         self.is_thinned
+    }
+
+    /// Drops the bursts that matter least, if there are too many.
+    pub(super) fn make_room(&mut self, fragments: &mut [Fragment]) {
+        if self.room > 0 {
+            return;
+        }
+        let dropped = thinning::surplus(fragments, self.order);
+        self.open.retain(|_, open| match dropped[open.fragment].binary_search(&open.at) {
+            Ok(_) => false,
+            Err(before) => {
+                open.at -= before;
+                true
+            }
+        });
+        for (fragment, places) in fragments.iter_mut().zip(&dropped) {
+            let mut all = 0..;
+            fragment
+                .bursts
+                .retain(|_| all.next().is_some_and(|at| places.binary_search(&at).is_err()));
+            fragment.bursts.shrink_to(2 * fragment.bursts.len());
+            self.is_thinned |= !places.is_empty();
+        }
+        // Room in proportion to what stays keeps the cost of thinning linear.
+        self.room = fragments.iter().map(|it| it.bursts.len()).sum::<usize>().max(KEPT) / 3;
     }
 
     pub(super) fn add(
@@ -63,33 +89,19 @@ impl Bursts {
         (time, line): (i64, u64),
     ) {
         let Some(entry) = said.entry else { return };
-        let hash = |it: &Values<'_>| {
-            let subject = [it.account, it.stream, it.consumer, it.peer, it.class];
-            FixedState::default().hash_one((of, entry.kind, said.link, subject))
-        };
-        // The limit on fragments also bounds the lines that tell how each process began and ended.
-        let is_full = self.total >= MAX_BURSTS
-            && self.counts[entry.kind as usize] >= ALWAYS
-            && (entry.kind > Kind::Supervisor || fragment.bursts.len() > ALWAYS);
-        let (mut values, number) = (said.values, said.number());
-        let mut key = hash(&values);
-        if is_full && !self.open.contains_key(&key) {
-            values = Values { name: values.name, address: values.address, ..Values::default() };
-            (key, self.is_thinned) = (hash(&values), true);
-        }
+        let (values, number) = (said.values, said.number());
+        let subject = [values.account, values.stream, values.consumer, values.peer, values.class];
+        let key = FixedState::default().hash_one((of, entry.kind, said.link, subject));
         fragment.cures += u64::from(entry.folding == Folding::Cure);
         let cures = fragment.cures;
         let open = self.open.get(&key).copied().filter(|open| {
             let Some(burst) = fragment.bursts.get(open.at) else { return false };
-            let continues = self.continues(entry, (burst, open), (time, number, cures));
-            self.is_thinned |= is_full && !continues;
-            continues || is_full
+            self.continues(entry, (burst, open), (time, number, cures))
         });
         let at = open.map_or(fragment.bursts.len(), |open| open.at);
-        self.open.insert(key, Open { at, cures, number });
+        self.open.insert(key, Open { fragment: of, at, cures, number });
         if open.is_none() {
-            self.total += 1;
-            self.counts[entry.kind as usize] += 1;
+            self.room = self.room.saturating_sub(1);
             fragment.bursts.push(self.begin(entry, said, &values, (time, line)));
         } else if !extend(&mut fragment.bursts[at], said, (time, line)) {
             return;

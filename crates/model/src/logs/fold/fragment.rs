@@ -6,7 +6,7 @@ use smol_str::SmolStr;
 use super::said::Said;
 use super::strand::{LineClock, NO_TIME};
 use crate::logs::SECOND;
-use crate::logs::burst::Burst;
+use crate::logs::burst::{Burst, Place};
 use crate::logs::catalogue::Kind;
 use crate::logs::mask::cut;
 use crate::logs::scene::Banner;
@@ -29,6 +29,8 @@ pub(in crate::logs) struct Fragment {
     pub(in crate::logs) label: usize,
     pub(in crate::logs) pid: Option<i64>,
     pub(in crate::logs) banner: Banner,
+    /// The earliest line of its banner, which stands in for `Starting nats-server` if that line is lost.
+    pub(in crate::logs) banner_line: Option<Place>,
     /// Whether its banner has a second name.
     pub(in crate::logs) has_two_names: bool,
     pub(in crate::logs) clock: LineClock,
@@ -54,6 +56,11 @@ pub(in crate::logs) struct Fragment {
     pub(in crate::logs) bursts: Vec<Burst>,
 }
 
+/// Whether the server writes this line only at its start. It also names its cluster later.
+fn is_banner(said: &Said<'_>) -> bool {
+    said.kind() == Some(Kind::Banner) && said.values.class != "cluster"
+}
+
 impl Fragment {
     pub(super) fn new(label: usize, clock: LineClock, is_set_back: bool) -> Self {
         Self { label, clock, is_set_back, from: NO_TIME, to: NO_TIME, ..Self::default() }
@@ -69,6 +76,35 @@ impl Fragment {
         }
         let is_an_hour = clock == self.clock && (10 * MINUTE..=61 * MINUTE).contains(&back);
         Some(if is_an_hour { Step::SetBack } else { Step::Other })
+    }
+
+    /// Whether a banner without its first line separates a line from this fragment. In a container, the next process
+    /// has the same id.
+    pub(super) fn is_across_lost_start(
+        &self,
+        said: Option<&Said<'_>>,
+        time: i64,
+        order: Order,
+    ) -> bool {
+        let Some(said) = said else { return false };
+        let is_apart =
+            |other: i64| time == NO_TIME || time.abs_diff(other) >= SECOND.unsigned_abs();
+        if order == Order::NewestFirst {
+            return !matches!(said.kind(), Some(Kind::Start | Kind::Banner))
+                && self.banner_line.as_ref().is_some_and(|line| is_apart(line.time));
+        }
+        let is_starting = || {
+            self.banner.id.is_none()
+                && (self.banner_line.is_some()
+                    || self.bursts.first().is_some_and(|it| it.kind == Kind::Start))
+        };
+        is_banner(said) && is_apart(self.from) && !is_starting()
+    }
+
+    pub(super) fn note_banner_line(&mut self, said: &Said<'_>, time: i64, line: u64, order: Order) {
+        if is_banner(said) && (self.banner_line.is_none() || order == Order::NewestFirst) {
+            self.banner_line = Some(Place { time, line, text: cut(said.message).to_owned() });
+        }
     }
 
     pub(super) fn count(&mut self, pid: Option<i64>, (time, clock): (i64, LineClock), line: u64) {

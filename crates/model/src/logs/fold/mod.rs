@@ -6,6 +6,7 @@
 //! | `fragment` | holds the lines of one process as far as they follow each other |
 //! | `said` | finds out what a line says |
 //! | `bursts` | adds it to its burst |
+//! | `thinning` | decides which bursts stay when there are too many |
 //! | `pieces` | takes it apart for a redacted copy |
 //!
 //! A file with the newest line first is folded as it comes, and its bursts are turned round at the end.
@@ -15,6 +16,7 @@ mod fragment;
 mod pieces;
 mod said;
 mod strand;
+mod thinning;
 
 use std::collections::BTreeMap;
 
@@ -51,7 +53,7 @@ pub(crate) struct LogFile {
     /// Lines of servers, and of other programs.
     pub(crate) lines: u64,
     pub(crate) others: u64,
-    /// Whether a limit made it merge what is apart.
+    /// Whether a limit made it merge processes or drop bursts.
     pub(crate) is_thinned: bool,
     /// The number of its copy, if a [`Copier`] made one.
     pub(crate) copy: Option<usize>,
@@ -112,6 +114,7 @@ impl Folder {
         let fragment = &mut self.file.fragments[at];
         if fragment.note(line, &said) {
             self.bursts.add((at, fragment), &said, (time, line.number));
+            self.bursts.make_room(&mut self.file.fragments);
         } else if is_warning && said.entry.is_none() {
             fragment.unknown += 1;
             mask::form(said.text, &mut self.form);
@@ -140,6 +143,7 @@ impl Folder {
         let pid = line.pid.filter(|_| !matches!(kind, Some(Kind::CrashDump | Kind::Supervisor)));
         let is_forward = self.order == Order::OldestFirst;
         let open = strand.open(pid).filter(|_| !(begins && is_forward));
+        let open = open.filter(|at| !fragments[*at].is_across_lost_start(said, time, self.order));
         let step = open.and_then(|at| fragments[at].step((time, clock), self.order));
         let at = match open.filter(|_| step.is_none()) {
             Some(at) => at,
@@ -158,6 +162,9 @@ impl Folder {
             }
         };
         fragments[at].count(pid, (time, clock), line.number);
+        if let Some(said) = said {
+            fragments[at].note_banner_line(said, time, line.number, self.order);
+        }
         strand.keep_open(pid, (is_forward || !begins || self.file.is_thinned).then_some(at));
         (at, time)
     }

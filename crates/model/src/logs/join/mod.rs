@@ -4,11 +4,13 @@
 //! |---|---|
 //! | `parts`, `paths` | which fragments are one strand |
 //! | `anchors` | what the epochs know of processes and connections |
+//! | `banners` | where a process started whose banner is split or damaged |
 //! | `naming` | whose lines they are |
 //! | `clocks`, `pairs` | on which clock they are |
 //! | `runs` | of which process they are |
 
 mod anchors;
+mod banners;
 mod clocks;
 mod naming;
 mod pairs;

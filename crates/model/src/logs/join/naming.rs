@@ -6,16 +6,15 @@ use smol_str::{SmolStr, format_smolstr};
 
 use super::anchors::Anchors;
 use super::parts::{Part, Seat};
-use super::paths;
-use crate::logs::SECOND;
+use super::{banners, paths};
 use crate::logs::catalogue::Kind;
 use crate::logs::scene::{Banner, NamedBy, OF_FILE, OF_MIXED_FILE};
 
 type Named = (NamedBy, Seat);
 
 pub(super) fn name(parts: &mut Vec<Part>, anchors: &Anchors) {
+    banners::repair(parts);
     for strand in parts.chunk_by_mut(|a, b| a.strand == b.strand) {
-        complete_banners(strand);
         by_banners(strand, anchors);
     }
     let named = parts.iter().filter(|part| part.named_by == NamedBy::Banner);
@@ -33,20 +32,6 @@ pub(super) fn name(parts: &mut Vec<Part>, anchors: &Anchors) {
     }
     split_mixed(parts, &file_names);
     adopt_twins(parts);
-}
-
-/// A file may rotate in the middle of a banner.
-fn complete_banners(strand: &mut [Part]) {
-    for at in (1..strand.len()).rev() {
-        let (before, after) = strand.split_at_mut(at);
-        let (before, after) = (&mut before[at - 1].fragment, &after[0].fragment);
-        if after.start().is_none()
-            && after.pid == before.pid
-            && (0..SECOND).contains(&(after.from - before.to))
-        {
-            before.banner.complete(&after.banner);
-        }
-    }
 }
 
 /// The seat that a banner states. A server without a name gets another id at each start, so its address stands for

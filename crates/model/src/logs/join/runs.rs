@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use smol_str::format_smolstr;
 
+use super::banners::INFERRED;
 use super::parts::{Part, Seat};
 use crate::logs::SECOND;
 use crate::logs::burst::Burst;
@@ -127,8 +128,11 @@ fn server(seat: &Seat, number: usize, parts: &[Part], runs: Vec<Dealt>) -> Serve
     };
     let mut bursts: Vec<Burst> = bursts.into_iter().enumerate().flat_map(of_run).collect();
     bursts.sort_by_key(|burst| (burst.kind, burst.first.time));
-    let started: BTreeSet<usize> =
-        bursts.iter().filter(|it| it.kind == Kind::Start).map(|it| it.run).collect();
+    let started: BTreeSet<usize> = bursts
+        .iter()
+        .filter(|it| it.kind == Kind::Start && it.class != INFERRED)
+        .map(|it| it.run)
+        .collect();
     // Servers before 2.2 have their version in the line of the start. A log may also end with that line.
     let lacks_version = |at: &usize| runs[*at].banner.version.is_none() && runs[*at].lines > 1;
     let never_ran = !bursts.is_empty() && bursts.iter().all(|it| it.kind == Kind::ConfigRefused);

@@ -32,7 +32,7 @@ pub use gather::{Artifact, ArtifactKind, Gather};
 
 pub use problem::Problem;
 #[doc(hidden)]
-pub use tool::is_blanked;
+pub use tool::{error_explanations, is_blanked};
 
 #[doc(hidden)]
 pub use crate::renamed::container::*;

@@ -28,6 +28,11 @@ fn class(address: u32) -> Option<u32> {
     CLASSES.iter().find(holds).map(|(_, bits)| *bits)
 }
 
+/// Whether an address is the same on every machine.
+pub(crate) fn stays(address: IpAddr) -> bool {
+    address.is_unspecified() || address == Ipv4Addr::LOCALHOST || address == Ipv6Addr::LOCALHOST
+}
+
 impl Redactor {
     pub(crate) fn address(&self, text: &str) -> String {
         if let Some((scheme, rest)) = text.split_once("://").filter(|(it, _)| SCHEMES.contains(it))
@@ -56,12 +61,7 @@ impl Redactor {
         }
         let address: IpAddr = text.split('%').next()?.parse().ok()?;
         let replaced = match address {
-            _ if address.is_unspecified()
-                || address == Ipv4Addr::LOCALHOST
-                || address == Ipv6Addr::LOCALHOST =>
-            {
-                address
-            }
+            _ if stays(address) => address,
             IpAddr::V4(address) => self.v4(address).into(),
             IpAddr::V6(address) => self.v6(address).into(),
         };

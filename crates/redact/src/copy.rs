@@ -10,7 +10,6 @@ use nats_hindsight_files::NewFolder;
 use nats_hindsight_model::intake::{
     self, FileState, Input, Intake, IntakeError, Progress, REPORTED_TROUBLE, RedactionNote, Source,
 };
-use nats_hindsight_model::rows::Holds;
 use nats_hindsight_snapshot::format::Limits;
 use rayon::prelude::*;
 
@@ -18,7 +17,7 @@ use crate::key::Key;
 use crate::logs::Logs;
 use crate::map::Map;
 use crate::redactor::{KINDS, Redactor};
-use crate::verify::Originals;
+use crate::verify::{Format, Hit, Originals};
 
 /// Why there is no copy.
 #[derive(Debug, thiserror::Error)]
@@ -39,6 +38,55 @@ pub enum CopyError {
     /// Two names would have the same pseudonym.
     #[error("two names would have the same pseudonym, so nothing was written; use another key")]
     Collision,
+}
+
+/// An original that the final comparison found, and where.
+#[doc(hidden)]
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "the copy of {input} would contain `{original}` in {place}, so nothing was written; leave that input out, and report this as a defect of hindsight"
+)]
+pub struct Leak {
+    original: String,
+    input: String,
+    place: String,
+}
+
+/// The files of a copy while they are written.
+struct Draft {
+    folder: NewFolder,
+    /// For each file of the folder, in its order.
+    sources: Vec<FileSource>,
+}
+
+struct FileSource {
+    format: Format,
+    /// What the file is a copy of.
+    input: String,
+}
+
+impl Draft {
+    fn file(&mut self, name: &Path, format: Format, input: &str) -> io::Result<BufWriter<File>> {
+        let file = self.folder.file(name)?;
+        self.sources.push(FileSource { format, input: input.to_owned() });
+        Ok(BufWriter::new(file))
+    }
+
+    fn leak(&self, originals: &Originals<'_>) -> io::Result<Option<Leak>> {
+        let search = |(path, source): (&PathBuf, &FileSource)| {
+            let hit = originals.in_file(path, source.format).transpose()?;
+            Some(hit.map(|Hit { original, place }| Leak {
+                original,
+                input: source.input.clone(),
+                place,
+            }))
+        };
+        let found = self.folder.files().par_iter().zip(&self.sources).find_map_first(search);
+        Ok(found.transpose()?.or_else(|| {
+            let place = "a file name or the key of an object".to_owned();
+            Some(Leak { original: originals.in_pseudonyms()?, input: "an input".to_owned(), place })
+        }))
+    }
 }
 
 /// A verified copy that is not in its place yet. Dropping it removes it.
@@ -85,41 +133,49 @@ pub fn copy(
     to: &Path,
     progress: &Progress<'_>,
 ) -> Result<Copied, CopyError> {
+    copy_or_leak(sources, limits, key, to, progress)?.map_err(|leak| CopyError::Leak(leak.original))
+}
+
+/// The same as [`copy`], with the place of an original that the copy would contain.
+#[doc(hidden)]
+pub fn copy_or_leak(
+    sources: &[Source],
+    limits: &Limits,
+    key: &Key,
+    to: &Path,
+    progress: &Progress<'_>,
+) -> Result<Result<Copied, Leak>, CopyError> {
     let redactor = Redactor::new(key.clone());
-    let (mut folder, mut summary) = write(&redactor, sources, limits, to, progress)?;
+    let (mut draft, mut summary) = write(&redactor, sources, limits, to, progress)?;
     // The id of a Raft peer came before the name of its server. That is rare, so it pays to begin without knowing all names.
     if redactor.has_learned_peers() {
-        drop(folder);
-        (folder, summary) = write(&redactor, sources, limits, to, progress)?;
+        drop(draft);
+        (draft, summary) = write(&redactor, sources, limits, to, progress)?;
     }
-    let learned = std::mem::take(&mut *redactor.learned());
-    if learned.has_collision {
+    let names = std::mem::take(&mut redactor.learned().originals);
+    if redactor.learned().has_collision {
         return Err(CopyError::Collision);
     }
-    let originals = Originals::of(&redactor, &learned.originals)?;
-    let search =
-        |(at, path): (usize, &PathBuf)| originals.in_file(path, at < summary.logs).transpose();
-    let found = folder.files().par_iter().enumerate().find_map_first(search).transpose()?;
-    if let Some(original) = found.or_else(|| originals.in_pseudonyms()) {
-        return Err(CopyError::Leak(original));
+    let originals = Originals::of(&redactor, &names)?;
+    if let Some(leak) = draft.leak(&originals)? {
+        return Ok(Err(leak));
     }
     let replaced =
         KINDS.iter().enumerate().map(|(at, (_, name))| (*name, redactor.replaced(at).len()));
     let summary = Summary { replaced: replaced.collect(), compared: originals.count(), ..summary };
     drop(originals);
-    Ok(Copied { folder, map: Map::new(key, learned.originals), summary })
+    Ok(Ok(Copied { folder: draft.folder, map: Map::new(key, names), summary }))
 }
 
-/// Writes the logs first, and then the other files.
 fn write(
     redactor: &Redactor,
     sources: &[Source],
     limits: &Limits,
     to: &Path,
     progress: &Progress<'_>,
-) -> Result<(NewFolder, Summary), CopyError> {
-    let mut folder = NewFolder::create(to)?;
-    if !folder.is_empty()? {
+) -> Result<(Draft, Summary), CopyError> {
+    let mut draft = Draft { folder: NewFolder::create(to)?, sources: Vec::new() };
+    if !draft.folder.is_empty()? {
         return Err(io::Error::new(io::ErrorKind::AlreadyExists, "it is not empty").into());
     }
     let logs = Logs::new(redactor)?;
@@ -133,18 +189,18 @@ fn write(
     {
         return Err(CopyError::Nothing);
     }
-    for (path, number) in redactor.log_paths(&paths).iter().zip(numbers) {
-        io::copy(&mut logs.open(number)?, &mut folder.file(path)?)?;
+    for ((path, number), input) in redactor.log_paths(&paths).iter().zip(numbers).zip(&paths) {
+        io::copy(&mut logs.open(number)?, draft.file(path, Format::Log, input)?.get_mut())?;
     }
-    let mut file = |name: &str| folder.file(Path::new(name)).map(BufWriter::new);
     if let Some(platform) = intake.platform() {
-        let mut objects = file("kubernetes.json")?;
+        let mut objects =
+            draft.file(Path::new("kubernetes.json"), Format::Json, "the Kubernetes objects")?;
         redactor.objects(platform, &mut objects)?;
         objects.flush()?;
     }
-    let lost = epochs(redactor, &intake, &Mutex::new(&mut file), progress)?;
+    let lost = epochs(redactor, &intake, &Mutex::new(&mut draft), progress)?;
     note.partly_read += lost;
-    let mut own = file("redacted.json")?;
+    let mut own = draft.file(Path::new("redacted.json"), Format::Note, "a reported error")?;
     writeln!(own, "{}", serde_json::to_string_pretty(&note).map_err(io::Error::from)?)?;
     own.flush()?;
     let taken = |counter: &AtomicU64| counter.swap(0, Ordering::Relaxed);
@@ -158,21 +214,26 @@ fn write(
         left_out,
         ..Summary::default()
     };
-    Ok((folder, summary))
+    Ok((draft, summary))
 }
 
 /// Writes each epoch, and counts those that are so damaged that nothing is left of them.
 fn epochs(
     redactor: &Redactor,
     intake: &Intake,
-    file: &Mutex<impl FnMut(&str) -> io::Result<BufWriter<File>> + Send>,
+    draft: &Mutex<&mut Draft>,
     progress: &Progress<'_>,
 ) -> Result<usize, CopyError> {
     let done = AtomicU64::new(0);
     let lost = intake.epochs.par_iter().map(|epoch| {
         let (name, frames) = redactor.epoch(epoch).map_err(io::Error::other)?;
         if !frames.is_empty() {
-            let mut file = (file.lock().unwrap_or_else(PoisonError::into_inner))(&name)?;
+            let input = epoch.input().unwrap_or_else(|| format!("epoch {}", epoch.uuid));
+            let mut file = draft.lock().unwrap_or_else(PoisonError::into_inner).file(
+                Path::new(&name),
+                Format::Json,
+                &input,
+            )?;
             frames.iter().try_for_each(|frame| file.write_all(frame))?;
             file.flush()?;
         }
@@ -203,9 +264,7 @@ fn left_out(redactor: &Redactor, intake: &Intake) -> (Vec<(String, String)>, Red
         key_id: redactor.key.id(),
         not_read: with(FileState::NotRead),
         partly_read: with(FileState::PartlyRead),
-        troubles: troubles
-            .map(|problem| redactor.text(Holds::Message, &problem.text).into())
-            .collect(),
+        troubles: troubles.map(|problem| redactor.sentence(&problem.text)).collect(),
     };
     (all.iter().map(|input| (input.path.clone(), input.outcome.what.clone())).collect(), note)
 }

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `key`, `redactor` | derive pseudonyms, and remember them |
 //! | `names`, `addresses`, `texts` | replace one value, and keep what rules read of it |
+//! | `messages`, `numbers`, `sentences` | tell the names in a text from its fixed words and counts |
 //! | `words` | lists the fixed words, which are never replaced in a message |
 //! | `fields`, `bodies` | turn the declared columns into an allow-list, and apply it to a reply |
 //! | `lines`, `epochs`, `logs`, `objects` | write each kind of input |
@@ -22,9 +23,12 @@ mod key;
 mod lines;
 mod logs;
 mod map;
+mod messages;
 mod names;
+mod numbers;
 mod objects;
 mod redactor;
+mod sentences;
 #[cfg(test)]
 mod tests;
 mod texts;
@@ -32,6 +36,8 @@ mod verify;
 mod words;
 
 pub use copy::{Copied, CopyError, Summary, copy};
+#[doc(hidden)]
+pub use copy::{Leak, copy_or_leak};
 pub use fields::allowed;
 pub use key::Key;
 pub use map::{Map, MapError, Restorer};

@@ -19,6 +19,7 @@ use nats_hindsight_model::rows::Holds;
 use smol_str::SmolStr;
 use tempfile::TempDir;
 
+use crate::messages::code_location;
 use crate::names::is_number;
 use crate::redactor::{Redactor, count};
 
@@ -92,10 +93,13 @@ impl LogCopy<'_> {
         let mut message = String::new();
         let is_debug = line.level.is_some_and(|level| level < Level::Info);
         let mut add = |holds: Option<Holds>, text: &str| match holds {
+            Some(Holds::Message) => redactor.append_message(text, &mut message),
             Some(holds) => message.push_str(&redactor.text(holds, text)),
             None => message.push_str(text),
         };
-        if is_debug || !pieces(line, &mut add) {
+        if let Some(frame) = frame(line) {
+            message = frame;
+        } else if is_debug || !pieces(line, &mut add) {
             count(&redactor.dropped.lines, 1);
             DROPPED.clone_into(&mut message);
         }
@@ -148,6 +152,16 @@ impl Drop for LogCopy<'_> {
             self.logs.note(file.flush());
         }
     }
+}
+
+/// A line of a stack in the server's own code, without its arguments.
+fn frame(line: &Line<'_>) -> Option<String> {
+    if line.level.is_some() {
+        return None;
+    }
+    let text = str::from_utf8(line.message).ok()?.trim_ascii();
+    let location = code_location(text)?;
+    Some([location, if text[location.len()..].starts_with('(') { "(...)" } else { "" }].concat())
 }
 
 fn formatted(time: i64, format: &str) -> String {

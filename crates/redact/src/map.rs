@@ -1,6 +1,7 @@
 //! What each pseudonym stands for.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use aho_corasick::{AhoCorasick, MatchKind};
 use serde::{Deserialize, Serialize};
@@ -10,6 +11,9 @@ use crate::key::Key;
 
 /// The version of the file.
 const VERSION: u32 = 1;
+
+/// Fewest characters on each side of `…` by which a shortened pseudonym is recognised.
+const SHORTEST_END: usize = 3;
 
 /// The originals of the pseudonyms of one key. It is as private as the original recording.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -80,8 +84,8 @@ impl Map {
         let search = AhoCorasick::builder()
             .match_kind(MatchKind::LeftmostLongest)
             .ascii_case_insensitive(true)
-            .build(pseudonyms);
-        Ok(Restorer { search: search.map_err(|_| MapError::TooLarge)?, originals })
+            .build(&pseudonyms);
+        Ok(Restorer { search: search.map_err(|_| MapError::TooLarge)?, pseudonyms, originals })
     }
 }
 
@@ -89,6 +93,8 @@ impl Map {
 #[derive(Debug)]
 pub struct Restorer {
     search: AhoCorasick,
+    /// Sorted.
+    pseudonyms: Vec<String>,
     originals: Vec<String>,
 }
 
@@ -96,10 +102,45 @@ impl Restorer {
     /// Whether a text has any pseudonym.
     pub fn is_in(&self, text: &str) -> bool {
         self.search.is_match(text)
+            || text.match_indices('…').any(|(at, _)| self.shortened(text, at).is_some())
     }
 
     /// A text with the original of each pseudonym.
     pub fn text(&self, text: &str) -> String {
+        let (mut restored, mut done) = (String::new(), 0);
+        for (at, _) in text.match_indices('…') {
+            if let Some((range, original)) = self.shortened(text, at)
+                && range.start >= done
+            {
+                restored.extend([self.whole_words(&text[done..range.start]), original]);
+                done = range.end;
+            }
+        }
+        restored + &self.whole_words(&text[done..])
+    }
+
+    /// Reports cut the middle out of long ids. Returns the one around the `…` at a position, and its original.
+    fn shortened(&self, text: &str, at: usize) -> Option<(Range<usize>, String)> {
+        let (is_sign, after) = (|c: char| !c.is_ascii_alphanumeric(), at + '…'.len_utf8());
+        let (head, tail) =
+            (text[..at].rsplit(is_sign).next()?, text[after..].split(is_sign).next()?);
+        if head.len().min(tail.len()) < SHORTEST_END {
+            return None;
+        }
+        let first = self.pseudonyms.partition_point(|it| it.as_str() < head);
+        let mut fitting = (self.pseudonyms[first..].iter().zip(&self.originals[first..]))
+            .map_while(|(it, original)| Some((it.strip_prefix(head)?, original)))
+            .filter(|(rest, _)| rest.ends_with(tail));
+        let (Some((rest, original)), None) = (fitting.next(), fitting.next()) else { return None };
+        let shown = if original.is_ascii() && original.len() == head.len() + rest.len() {
+            format!("{}…{}", &original[..head.len()], &original[original.len() - tail.len()..])
+        } else {
+            original.clone()
+        };
+        Some((at - head.len()..after + tail.len(), shown))
+    }
+
+    fn whole_words(&self, text: &str) -> String {
         let mut restored = String::with_capacity(text.len());
         self.search.replace_all_with(text, &mut restored, |found, pseudonym, restored| {
             let is_digit = |c: char| c.is_ascii_digit();

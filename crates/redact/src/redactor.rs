@@ -46,6 +46,13 @@ pub(crate) struct Learned {
     unexplained: BTreeSet<SmolStr>,
 }
 
+impl Learned {
+    /// Whether this is the Raft id of a name that stays, such as `localhost`.
+    pub(crate) fn keeps_peer(&self, id: &str) -> bool {
+        self.peers.get(id).is_some_and(|replaced| replaced == id)
+    }
+}
+
 /// How much was left out.
 #[derive(Debug, Default)]
 pub(crate) struct Dropped {

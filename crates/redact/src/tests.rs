@@ -10,7 +10,7 @@ use nats_hindsight_snapshot::wire::{self, fields_of};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
 
-use crate::verify::Originals;
+use crate::verify::{Format, Originals};
 use crate::{Key, Map, Redactor};
 
 fn redactor() -> Redactor {
@@ -128,7 +128,7 @@ fn the_comparison_finds_whole_values_and_substrings() {
     let file = tempfile::NamedTempFile::new().unwrap();
     let found = |text: &str| {
         std::fs::write(file.path(), format!("{{\"name\":\"{text}\"}}\n")).unwrap();
-        originals.in_file(file.path(), false).unwrap()
+        originals.in_file(file.path(), Format::Json).unwrap().map(|hit| hit.original)
     };
     for (text, original) in [
         ("qz1", "qz1"),
@@ -152,11 +152,64 @@ fn the_id_of_a_connection_is_no_leak_of_an_equal_number() {
     let file = tempfile::NamedTempFile::new().unwrap();
     let found = |line: &str| {
         std::fs::write(file.path(), line).unwrap();
-        originals.in_file(file.path(), true).unwrap()
+        originals.in_file(file.path(), Format::Log).unwrap().map(|hit| hit.original)
     };
     assert_eq!(found("[ERR] 10.0.0.1:1 - cid:31415926 - Publish Violation\n"), None);
     let leaked = found("[ERR] 10.0.0.1:1 - cid:31415926 - Subject \"x.31415926\"\n");
     assert_eq!(leaked.as_deref(), Some("31415926"));
+}
+
+#[test]
+fn a_hit_names_its_field_or_its_line() {
+    let it = redactor();
+    it.name("acme");
+    let words = it.learned().originals.clone();
+    let originals = Originals::of(&it, &words).unwrap();
+    let file = tempfile::NamedTempFile::new().unwrap();
+    for (format, text, place) in [
+        (
+            Format::Json,
+            r#"{"endpoint":"CONNZ","body":{"lang":"acme"}}"#,
+            "the field `lang` of CONNZ",
+        ),
+        (Format::Log, "[INF] Name: acme", "the line `[INF] Name: acme`"),
+        (
+            Format::Note,
+            r#""Server `acme` returned an error.""#,
+            "the text `Server `acme` returned an error.`",
+        ),
+    ] {
+        std::fs::write(file.path(), text).unwrap();
+        assert_eq!(originals.in_file(file.path(), format).unwrap().unwrap().place, place);
+    }
+}
+
+#[test]
+fn the_words_around_a_number_say_whether_it_is_a_name() {
+    let it = redactor();
+    for text in [
+        "200 chunks of 48123456 total bytes.",
+        "commit 123456789 != applied 123456700",
+        "index out of range [5] with length 3",
+        "old=[REDACTED], token \"[REDACTED]\"",
+    ] {
+        assert_eq!(it.message(text), text);
+    }
+    for text in ["lookup Stream 5550123: timeout", "old=5550123,", "stream 5550123 messages"] {
+        assert_eq!(it.message(text), text.replace("5550123", &it.name("5550123")));
+    }
+    assert_eq!(
+        it.error("no 4711 after 5s (10059)"),
+        format!("no {} after 5s (10059)", it.name("4711"))
+    );
+}
+
+#[test]
+fn a_shortened_id_comes_back() {
+    let it = redactor();
+    let id = it.name("NAPH2IVEOD7TE2U6KEHGAJWMTH2UY6LAYKLX6D7NHQR3KMO4A22BEU62");
+    let text = format!("{} ({}…{}), NAAA…AAAA", it.name("a1"), &id[..4], &id[52..]);
+    assert_eq!(restored(&it, &text), "a1 (NAPH…EU62), NAAA…AAAA");
 }
 
 proptest! {
@@ -175,6 +228,8 @@ proptest! {
             it.text(holds, &text);
         }
         it.system(&text);
+        it.sentence(&format!("These streams are offline: {text}. `nats server report jetstream` shows more."));
+        restored(&it, &format!("{text}…{text}"));
         it.log_paths(&[&text]);
         let words = it.learned().originals.clone();
         prop_assert_eq!(Originals::of(&it, &words).unwrap().in_pseudonyms(), None);

@@ -1,4 +1,4 @@
-//! Values that have a structure of their own: messages, versions, users, JWTs and metadata.
+//! Values that have a structure of their own: versions, users, JWTs and metadata.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -8,62 +8,17 @@ use nats_hindsight_snapshot::wire::{
 };
 use serde_json::json;
 
-use crate::names::{LETTERS, is_number, words_of};
+use crate::names::{LETTERS, words_of};
+use crate::numbers::DIGITS;
 use crate::redactor::Redactor;
 use crate::words::{is_fixed, is_quantity};
 
-const HIDDEN: &str = "[REDACTED]";
-
-/// Most digits of a number in a message or a version. A longer one may identify somebody.
-pub(crate) const DIGITS: usize = 7;
+pub(crate) const HIDDEN: &str = "[REDACTED]";
 
 /// The keys of metadata that servers and rules read.
 const OWN_KEYS: [&str; 2] = ["io.nats.monitor.", "_nats."];
 
-/// Whether a term of a message is a quantity that identifies nobody: a short one, or a round limit such as 67108864.
-pub(crate) fn is_count(term: &str) -> bool {
-    let is_round = |number: u64| number.is_multiple_of(1 << 20) || number.is_multiple_of(1_000_000);
-    is_quantity(term, DIGITS) || (is_number(term) && term.parse().is_ok_and(is_round))
-}
-
 impl Redactor {
-    /// Fixed words and quantities stay, unless they are quoted as a name. All else is taken for a name or an address.
-    pub(crate) fn message(&self, text: &str) -> String {
-        let parts: Vec<&str> = text.split(' ').collect();
-        let part = |(at, part): (usize, &&str)| {
-            let inner = part.trim_start_matches(['"', '\'', '`', '(', '{', '\\']);
-            let before = &part[..part.len() - inner.len()];
-            let core = inner.trim_end_matches(['"', '\'', '`', ')', '}', '\\', ',', ':', ';', '.']);
-            let after = &inner[core.len()..];
-            // Servers write `'ACCOUNT > STREAM'`.
-            let is_in_path = parts.get(at + 1) == Some(&">")
-                || at.checked_sub(1).is_some_and(|at| parts[at] == ">");
-            let is_quoted = before.contains(['"', '\'']) && after.contains(['"', '\'']);
-            let core = if is_in_path || is_quoted {
-                self.text(Holds::Address, core).into()
-            } else {
-                self.term(core)
-            };
-            [before, &core, after].concat()
-        };
-        parts.iter().enumerate().map(part).collect::<Vec<_>>().join(" ")
-    }
-
-    fn term(&self, term: &str) -> String {
-        if is_fixed(term) || is_count(term) {
-            return term.to_owned();
-        }
-        // As in `status=9/KILL`, and in `10.0.0.1:4222->10.0.0.2:6222`.
-        let is_joint = |sign: &&str| *sign != "/" || term.split('/').next().is_some_and(is_number);
-        let mut signs = ["=", "->", "/"].into_iter().filter(is_joint);
-        match signs.find_map(|sign| Some((sign, term.split_once(sign)?))) {
-            Some((sign, (left, right))) if term.len() < 256 => {
-                [&self.term(left), sign, &self.term(right)].concat()
-            }
-            _ => self.text(Holds::Address, term).into(),
-        }
-    }
-
     /// The numbers stay, and so do words such as `beta`. A suffix may name a company or a branch.
     pub(crate) fn version(&self, text: &str) -> String {
         let word = |(word, sign): (&str, &str)| {

@@ -1,4 +1,4 @@
-//! Searches the written files for the originals. It shares nothing with the code that replaces them but the fixed words.
+//! Searches the written files for the originals. It shares nothing with the code that replaces them but the lists of what stays.
 
 use std::collections::{BTreeMap, HashSet};
 use std::fs::File;
@@ -12,10 +12,13 @@ use nats_hindsight_model::rows::Holds;
 use nats_hindsight_snapshot::json::Cursor;
 use smol_str::SmolStr;
 
+use crate::addresses;
 use crate::bodies::is_time;
-use crate::names::{is_in_word, words_of};
+use crate::messages::{SERVER_PACKAGE, code_location};
+use crate::names::{is_in_word, is_number, words_of};
+use crate::numbers::{DIGITS, is_count, is_measure};
 use crate::redactor::{KINDS, Redactor};
-use crate::texts::{DIGITS, is_count};
+use crate::sentences::{self, Part};
 use crate::words::may_be_written;
 
 /// Fewest bytes of an original that is also searched for inside other values.
@@ -26,6 +29,23 @@ const LONGEST: usize = 256;
 
 /// Most values that are remembered as clean while one file is searched.
 const REMEMBERED: usize = 100_000;
+
+/// How a file of a copy is searched.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Format {
+    Log,
+    Json,
+    /// JSON whose texts are our own sentences.
+    Note,
+}
+
+/// An original in a file.
+#[derive(Debug)]
+pub(crate) struct Hit {
+    pub(crate) original: String,
+    /// The field or the line that has it.
+    pub(crate) place: String,
+}
 
 /// The originals of a copy.
 pub(crate) struct Originals<'a> {
@@ -43,6 +63,8 @@ impl<'a> Originals<'a> {
         let (values, written): (Vec<_>, Vec<_>) =
             kinds.flat_map(|at| redactor.replaced(at)).unzip();
         let all = values.into_iter().chain(words.values().map(SmolStr::from));
+        let learned = redactor.learned();
+        let all = all.filter(|original| !learned.keeps_peer(original));
         let whole: HashSet<_, _> = all.filter(|original| !is_exempt(original, words)).collect();
         let is_long = |text: &str| (SUBSTRING..=LONGEST).contains(&text.len());
         // The search for a word also finds the originals that have it, and a smaller automaton is built much faster.
@@ -90,10 +112,23 @@ impl<'a> Originals<'a> {
             .map(|found| value[found.range()].to_owned())
     }
 
+    /// An original in a message, apart from its sizes and sequences. These may by chance equal a number in a name.
+    fn in_message(&self, text: &str) -> Option<String> {
+        self.in_value(text)?;
+        self.in_value(&without_measures(text))
+    }
+
+    fn in_sentence(&self, sentence: &str) -> Option<String> {
+        sentences::parts(sentence).into_iter().find_map(|part| match part {
+            Part::Fixed(_) => None,
+            Part::Name(text) | Part::Names(text) | Part::Error(text) => self.in_message(text),
+        })
+    }
+
     /// An original in a file: in a text of its JSON, or in a line of a log.
-    pub(crate) fn in_file(&self, path: &Path, is_log: bool) -> io::Result<Option<String>> {
+    pub(crate) fn in_file(&self, path: &Path, format: Format) -> io::Result<Option<Hit>> {
         let file = File::open(path)?;
-        let is_packed = !is_log && path.extension().is_some_and(|it| it == "zst");
+        let is_packed = format == Format::Json && path.extension().is_some_and(|it| it == "zst");
         let text: Box<dyn Read> =
             if is_packed { Box::new(zstd::Decoder::new(file)?) } else { Box::new(file) };
         let (mut text, mut line) = (BufReader::with_capacity(1 << 17, text), String::new());
@@ -103,16 +138,16 @@ impl<'a> Originals<'a> {
                 if is_time(value) || clean.contains(value) {
                     return None;
                 }
-                clean.extend((clean.len() < REMEMBERED).then(|| value.into()));
-                self.in_value(value)
+                let found = self.in_message(value);
+                if found.is_none() && clean.len() < REMEMBERED {
+                    clean.insert(value.into());
+                }
+                found
             };
-            let found = if is_log {
-                around_id(&line).into_iter().find_map(|part| {
-                    let mut terms = part.split([' ', '"', '\'', '\n']);
-                    self.in_value(part).or_else(|| terms.find_map(&mut check))
-                })
-            } else {
-                texts(&line, &mut check)
+            let found = match format {
+                Format::Log => self.in_log_line(line.trim_end(), &mut check),
+                Format::Json => in_json(&line, &mut check),
+                Format::Note => in_json(&line, &mut |text| self.in_sentence(text)),
             };
             if found.is_some() {
                 return Ok(found);
@@ -121,28 +156,63 @@ impl<'a> Originals<'a> {
         }
         Ok(None)
     }
-}
 
-/// A line of a log without the id of its connection. That is a counter, and may by chance equal a number in a name.
-fn around_id(line: &str) -> [&str; 2] {
-    let is_link =
-        |start: &str| [" - c", " - r", " - g", " - l"].iter().any(|it| start.ends_with(it));
-    match line.split_once("id:") {
-        Some((start, rest)) if is_link(start) => {
-            [start, rest.trim_start_matches(|c: char| c.is_ascii_digit())]
-        }
-        _ => [line, ""],
+    fn in_log_line(&self, line: &str, check: &mut Check<'_>) -> Option<Hit> {
+        let mut search = |text: &str| {
+            self.in_value(text).or_else(|| text.split([' ', '"', '\'']).find_map(&mut *check))
+        };
+        // Nearly every line passes as it is.
+        search(line)?;
+        let original = search(&without_measures(&without_code(line)))?;
+        Some(Hit { original, place: format!("the line `{line}`") })
     }
 }
 
-/// The first result of `check` on a text in a line of JSON that is no key.
-fn texts(mut line: &str, check: &mut dyn FnMut(&str) -> Option<String>) -> Option<String> {
+/// Returns the original that a value has.
+type Check<'a> = dyn FnMut(&str) -> Option<String> + 'a;
+
+/// A line without the function of the server that it names.
+fn without_code(line: &str) -> String {
+    let location = line.find(SERVER_PACKAGE).and_then(|at| code_location(&line[at..]));
+    location.map_or_else(|| line.to_owned(), |location| line.replacen(location, "", 1))
+}
+
+/// A text without its sizes, its sequences and the id of its connection.
+fn without_measures(text: &str) -> String {
+    let (mut kept, mut start) = (String::new(), 0);
+    for (word, sign) in words_of(text) {
+        let (before, after) = (&text[..start], &text[start + word.len()..]);
+        let is_id = is_number(word)
+            && [" - cid:", " - rid:", " - gid:", " - lid:"].iter().any(|it| before.ends_with(it));
+        let is_counter =
+            is_id || (is_number(word) && sign != "." && is_measure(before, word, after));
+        kept.extend([if is_counter { "0" } else { word }, sign]);
+        start += word.len() + sign.len();
+    }
+    kept
+}
+
+/// The first text in a line of JSON that is no key and fails the check.
+fn in_json(mut line: &str, check: &mut Check<'_>) -> Option<Hit> {
+    let (mut field, mut endpoint) = (None, None);
     while let Some(start) = memchr::memchr(b'"', line.as_bytes()) {
         let mut json = Cursor::new(&line[start..]);
-        let Some(text) = json.text() else { return check(&line[start..]) };
-        line = &line[start + json.position()..];
-        if let Some(found) = (!line.starts_with(':')).then(|| check(&text)).flatten() {
-            return Some(found);
+        let text;
+        (text, line) = match json.text() {
+            Some(text) => (text, &line[start + json.position()..]),
+            None => (line[start..].into(), ""),
+        };
+        if line.starts_with(':') {
+            field = Some(text);
+        } else if let Some(original) = check(&text) {
+            let place = match (field, endpoint) {
+                (Some(field), Some(endpoint)) => format!("the field `{field}` of {endpoint}"),
+                (Some(field), None) => format!("the field `{field}`"),
+                (None, _) => format!("the text `{text}`"),
+            };
+            return Some(Hit { original, place });
+        } else if endpoint.is_none() && field.as_deref() == Some("endpoint") {
+            endpoint = Some(text);
         }
     }
     None
@@ -159,7 +229,7 @@ fn is_exempt(text: &str, pseudonyms: &BTreeMap<String, String>) -> bool {
             || is_count(word)
     };
     match text.parse::<IpAddr>() {
-        Ok(_) => pseudonyms.contains_key(text),
+        Ok(address) => addresses::stays(address) || pseudonyms.contains_key(text),
         Err(_) => is_time(text) || words_of(text).all(|(word, _)| is_free(word)),
     }
 }

@@ -43,6 +43,7 @@ mod parity;
 mod platform;
 mod properties;
 mod redacted;
+mod redacted_texts;
 mod registry;
 mod released;
 mod releases;

@@ -197,3 +197,9 @@ pub(super) fn read(line: Line<'_>, out: &mut Output) -> bool {
     out.remark(RemarkKind::Trouble, line.number, text);
     true
 }
+
+/// What a remark may say after the error that it quotes.
+pub fn error_explanations() -> impl Iterator<Item = String> {
+    let known = CODES.iter().map(|it| (it.1, it.2)).chain(PHRASES.iter().map(|it| (it.1, it.2)));
+    known.map(|(meaning, more)| format!("{meaning}. {more} shows more."))
+}

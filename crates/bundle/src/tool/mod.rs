@@ -30,6 +30,7 @@ mod telling;
 mod value;
 
 pub(crate) use cluster::placeholder;
+pub use errors::error_explanations;
 use layout::Layout;
 use lines::Lines;
 pub use names::is_blanked;

@@ -10,7 +10,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_redact::{Copied, CopyError, allowed, copy};
+use nats_hindsight_redact::{Copied, CopyError, allowed, copy_or_leak};
 
 use crate::error::{CliError, print_message};
 use crate::output::print_plain;
@@ -72,10 +72,15 @@ pub(crate) fn run(args: &RedactArgs) -> Result<ExitCode, CliError> {
     let earlier =
         args.map.as_deref().map(|path| secrets::earlier_map(path, &key)).transpose()?.flatten();
     let progress = Progress::count("redacting");
-    let copied = copy(&sources, &limits, &key, out, &|done, total| progress.show(done, total));
+    let copied =
+        copy_or_leak(&sources, &limits, &key, out, &|done, total| progress.show(done, total));
     drop(progress);
     let Copied { folder, map, summary, .. } = match copied {
-        Ok(copied) => copied,
+        Ok(Ok(copied)) => copied,
+        Ok(Err(leak)) => {
+            print_message("error", &plain::shown(&leak.to_string()));
+            return Ok(ExitCode::FAILURE);
+        }
         Err(CopyError::Intake(error)) => return Err(error.into()),
         Err(CopyError::Write(error)) => return Err(results::failed(out)(error)),
         Err(error) => {

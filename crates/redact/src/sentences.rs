@@ -1,0 +1,78 @@
+//! Our own sentences about the trouble that an input reports. Their words stay, and only their values are replaced.
+
+use std::sync::LazyLock;
+
+use nats_hindsight_bundle::error_explanations;
+
+use crate::redactor::Redactor;
+use crate::words::{is_fixed, is_quantity};
+
+static FORMS: LazyLock<Vec<String>> = LazyLock::new(|| {
+    let explained = error_explanations().flat_map(|explanation| {
+        [r#""{error}". "#, r#""{error}" ({error}). "#].map(|quote| [quote, &explanation].concat())
+    });
+    let listed = include_str!("sentences.txt").lines().filter(|line| !line.starts_with('#'));
+    explained.chain(listed.map(str::to_owned)).collect()
+});
+
+/// A part of a sentence.
+#[derive(Clone, Copy)]
+pub(crate) enum Part<'a> {
+    /// Our own words, or counts.
+    Fixed(&'a str),
+    Name(&'a str),
+    /// Names between commas. A reason may follow each after a colon.
+    Names(&'a str),
+    Error(&'a str),
+}
+
+/// The parts of a sentence. One of no known form is taken for text from the input.
+pub(crate) fn parts(sentence: &str) -> Vec<Part<'_>> {
+    let known = FORMS.iter().find_map(|form| parts_by(form, sentence));
+    known.unwrap_or_else(|| vec![Part::Error(sentence)])
+}
+
+fn parts_by<'a>(form: &'a str, sentence: &'a str) -> Option<Vec<Part<'a>>> {
+    let mut fields = form.split('{').peekable();
+    let head = fields.next()?;
+    let (mut parts, mut rest) = (vec![Part::Fixed(head)], sentence.strip_prefix(head)?);
+    while let Some((field, words)) = fields.next().and_then(|it| it.split_once('}')) {
+        let value;
+        (value, rest) = match fields.peek() {
+            Some(_) => rest.split_once(words)?,
+            None => (rest.strip_suffix(words)?, ""),
+        };
+        let stays = |term| is_fixed(term) || is_quantity(term, usize::MAX);
+        parts.push(match field {
+            "count" if value.split(' ').all(stays) => Part::Fixed(value),
+            "name" => Part::Name(value),
+            "names" => Part::Names(value),
+            _ => Part::Error(value),
+        });
+        parts.push(Part::Fixed(words));
+    }
+    rest.is_empty().then_some(parts)
+}
+
+fn in_backticks(text: &str) -> Option<&str> {
+    text.strip_prefix('`')?.strip_suffix('`')
+}
+
+impl Redactor {
+    pub(crate) fn sentence(&self, sentence: &str) -> String {
+        let entry = |entry: &str| match (in_backticks(entry), entry.split_once(": ")) {
+            (Some(name), _) => format!("`{}`", self.name(name)),
+            (None, Some((name, reason))) => format!("{}: {}", self.name(name), self.error(reason)),
+            // Names of streams and consumers have no spaces, so this is the rest of a reason.
+            (None, None) if entry.contains(' ') => self.error(entry),
+            (None, None) => self.name(entry),
+        };
+        let replaced = |part| match part {
+            Part::Fixed(words) => words.to_owned(),
+            Part::Name(name) => self.name(name),
+            Part::Names(names) => names.split(", ").map(entry).collect::<Vec<_>>().join(", "),
+            Part::Error(text) => self.error(text),
+        };
+        parts(sentence).into_iter().map(replaced).collect()
+    }
+}

@@ -1,5 +1,7 @@
 //! Parts of an archive that cannot be used.
 
+use nats_hindsight_snapshot::secrets::{Content, quotable};
+
 /// Most problems of one archive that are listed. Further ones are only counted.
 const MAX_LISTED: usize = 200;
 
@@ -23,7 +25,9 @@ pub struct Problem {
 impl Problem {
     /// A problem without an entry or offset.
     pub(crate) fn new(kind: &'static str, text: impl Into<String>) -> Self {
-        Self { kind, text: text.into(), entry: None, offset: None }
+        // The error of a parser may quote a value.
+        let text = quotable(Content::Text, &text.into()).into_owned();
+        Self { kind, text, entry: None, offset: None }
     }
 
     /// Adds the name of an entry.

@@ -8,6 +8,7 @@ use nats_hindsight_export::ExportError;
 use nats_hindsight_model::intake::IntakeError;
 use nats_hindsight_settings::SettingsError;
 use nats_hindsight_settings::range::EmptyRange;
+use nats_hindsight_snapshot::secrets::{Content, quotable};
 
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
@@ -79,12 +80,13 @@ impl CliError {
         print_message("error", &self.to_string());
         if let Self::Settings(SettingsError::Config(error)) = self {
             // If standard error is closed, there is nowhere to report it.
-            let _ = writeln!(anstream::stderr(), "{}", error.excerpt());
+            let _ = writeln!(anstream::stderr(), "{}", quotable(Content::Text, &error.excerpt()));
         }
     }
 }
 
-/// Prints one line to standard error. Escapes the text, which may come from a recording.
+/// Prints one line to standard error. Masks and escapes the text, which may come from a recording.
 pub(crate) fn print_message(kind: &str, text: &str) {
-    let _ = writeln!(anstream::stderr(), "{kind}: {}", plain::Untrusted(text));
+    let text = quotable(Content::Name, text);
+    let _ = writeln!(anstream::stderr(), "{kind}: {}", plain::Untrusted(&text));
 }

@@ -25,7 +25,6 @@ mod renamed;
 mod retention;
 mod run;
 mod schedule;
-mod scrub;
 mod secret;
 mod selection;
 mod settings;

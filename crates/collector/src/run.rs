@@ -13,6 +13,7 @@ use nats_hindsight_snapshot::format::{NAME, VERSION, file_name};
 use nats_hindsight_snapshot::lines::{
     AskedLine, Cause, CollectorLine, EpochLine, ExpectsLine, FormatName, Redaction, RunLine,
 };
+use nats_hindsight_snapshot::secrets::UserKey;
 use uuid::Uuid;
 
 use crate::access;
@@ -25,7 +26,6 @@ use crate::leaf::ClosedLinks;
 use crate::record::{Clock, Hiding, OutputError, Recorder, WriterTask};
 use crate::retention::{Latest, Removed, Retention};
 use crate::schedule::Schedule;
-use crate::scrub::UserKey;
 use crate::settings::Settings;
 use crate::stop::Stop;
 use crate::summary::{EpochSummary, Written, summarize};

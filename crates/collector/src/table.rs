@@ -7,9 +7,11 @@ mod request;
 
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::PageLine;
+use nats_hindsight_snapshot::secrets::{
+    ACCOUNT_SECRETS, CONNECTION_SECRETS, PROCESS_SECRETS, Secretive,
+};
 
 use crate::release::sorts_first_page;
-use crate::scrub::Secretive;
 
 pub(crate) use request::with_options;
 
@@ -83,23 +85,6 @@ pub(crate) struct EndpointSpec {
     /// Path over HTTP, if there is one.
     http: Option<&'static str>,
 }
-
-const CONNECTION_SECRETS: &[Secretive] =
-    &[Secretive::UserName("authorized_user"), Secretive::JwtSignature("jwt")];
-
-/// Imports contain the JWT that activates them.
-const ACCOUNT_SECRETS: &[Secretive] =
-    &[Secretive::JwtSignature("jwt"), Secretive::JwtSignature("token")];
-
-/// Command lines can contain passwords.
-const PROCESS_SECRETS: &[Secretive] = &[Secretive::Texts("cmdline")];
-
-/// nats-server 2.10 answers with the token itself where clients log in with a token.
-pub(crate) const USER_SECRETS: &[Secretive] = &[
-    Secretive::UserName("user"),
-    Secretive::UserName("authorized_user"),
-    Secretive::JwtSignature("jwt"),
-];
 
 /// Statistics. Small and never compressed, so it also discovers the servers.
 pub(crate) const STATSZ: EndpointSpec = EndpointSpec {

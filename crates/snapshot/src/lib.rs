@@ -12,6 +12,8 @@ pub mod json;
 mod keys;
 pub mod lines;
 mod renamed;
+#[doc(hidden)]
+pub mod secrets;
 pub mod wire;
 
 pub use digest::{Digest, hex};

@@ -3,6 +3,7 @@
 use std::sync::LazyLock;
 
 use memchr::memmem::Finder;
+use nats_hindsight_snapshot::secrets::{TOOL_OPENINGS, nats_error};
 
 use super::lines::Line;
 use super::output::{Output, quoted};
@@ -98,13 +99,6 @@ const PHRASES: &[(&str, &str, &str)] = &[
     ("authorization violation", "The server rejected the credentials", "The log of the server"),
 ];
 
-/// What the tool prints without `nats: error:` before it.
-const OPENINGS: [&str; 3] = [
-    "Could not obtain account information:",
-    "Could not obtain consumer state for",
-    "No response from JetStream server",
-];
-
 /// One of these tells an error with a code from a sentence that ends in a number.
 const ERROR_WORDS: [&str; 13] = [
     "exception",
@@ -150,23 +144,26 @@ fn code(message: &str) -> Option<u16> {
     client_code(message).or_else(of_tool)
 }
 
-/// The error message in a line, without what a log or a prompt puts before it.
+/// The line, if it has an error of the tool or of a client library.
 fn message(text: &str) -> Option<&str> {
-    let of_tool = ERROR.find_iter(text.as_bytes()).find_map(|at| {
-        let name = ["nats:", "nats.exe:", "nats: API"]
-            .into_iter()
-            .find(|name| text[..at].ends_with(name))?;
-        Some(&text[at - name.len()..])
-    });
+    let names = ["nats:", "nats.exe:", "nats: API"];
+    let is_marked = ERROR
+        .find_iter(text.as_bytes())
+        .any(|at| names.iter().any(|name| text[..at].ends_with(name)));
     // The tool logs some errors after the time of day.
     let after_time = text.get(9..).filter(|_| text.as_bytes()[2] == b':').unwrap_or(text);
-    let message = of_tool
-        .or_else(|| OPENINGS.iter().any(|o| after_time.starts_with(o)).then_some(after_time));
-    let message = message.or_else(|| {
-        final_code(text, '(', ')').or_else(|| client_code(text))?;
+    let has_code = || final_code(text, '(', ')').or_else(|| client_code(text)).is_some();
+    let has_error_word = || {
         let lower = text.to_ascii_lowercase();
-        ERROR_WORDS.iter().any(|word| lower.contains(word)).then_some(after_time)
-    })?;
+        ERROR_WORDS.iter().any(|word| lower.contains(word))
+    };
+    let message = if TOOL_OPENINGS.iter().any(|opening| after_time.starts_with(opening)) {
+        after_time
+    } else if is_marked || (has_code() && has_error_word()) {
+        text
+    } else {
+        return None;
+    };
     (!LOG_LEVELS.iter().any(|level| text.contains(level))).then_some(message)
 }
 
@@ -183,7 +180,7 @@ pub(super) fn read(line: Line<'_>, out: &mut Output) -> bool {
     let by_code = CODES.iter().find(|known| Some(known.0) == code).map(|known| (known.1, known.2));
     let by_phrase =
         || PHRASES.iter().find(|known| lower.contains(known.0)).map(|known| (known.1, known.2));
-    let quote = quoted(message);
+    let quote = quoted(nats_error(message));
     let text = match (by_code.or_else(by_phrase), code) {
         (Some((meaning, more)), Some(code)) if quote.ends_with('…') => {
             format!("\"{quote}\" ({code}). {meaning}. {more} shows more.")

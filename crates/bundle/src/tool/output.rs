@@ -1,7 +1,8 @@
 //! Collects the documents and remarks of one text, within the limits.
 
-use std::borrow::Cow;
 use std::collections::BTreeSet;
+
+use nats_hindsight_snapshot::secrets::{Content, quotable};
 
 use super::{MAX_DOCUMENTS, MAX_LINE, MAX_REMARKS, MAX_ROWS};
 use crate::reading::{Document, Kind, Node, Poll, Reading, Remark, RemarkKind};
@@ -82,50 +83,10 @@ impl Output {
     }
 }
 
-/// Whether a word is a flag or a variable whose value is a credential. The tool takes a token as `--user` too.
-fn names_secret(word: &str) -> bool {
-    let name = word.trim_start_matches(['"', '\'', '`', '(', '[']).to_ascii_lowercase();
-    let is_setting = name.starts_with('-') || name.starts_with("nats_");
-    is_setting
-        && ["password", "pass", "token", "user", "jwt", "seed"].iter().any(|it| name.ends_with(it))
-}
-
-/// The words of a text, with `[redacted]` for the values of `--password`, `--token` and the like.
-fn without_secrets(text: &str) -> impl Iterator<Item = Cow<'_, str>> {
-    let mut words = text.split_whitespace();
-    std::iter::from_fn(move || {
-        let word = words.next()?;
-        let (name, value) = word.split_once('=').map_or((word, None), |(a, b)| (a, Some(b)));
-        let is_bare_setting = value.is_some() && names_secret(&format!("-{name}"));
-        if !names_secret(name) && !is_bare_setting {
-            return Some(word.into());
-        }
-        let separator = if value.is_some() { '=' } else { ' ' };
-        let Some(value) = value.or_else(|| words.next()) else { return Some(word.into()) };
-        if let Some(quote) = value.chars().next().filter(|c| matches!(c, '"' | '\''))
-            && !value[1..].contains(quote)
-        {
-            words.find(|word| word.contains(quote));
-        }
-        Some(format!("{name}{separator}[redacted]").into())
-    })
-}
-
-/// A text for a remark: short, and without credentials in flags or URLs.
+/// A text for a remark: short, and without secrets.
 pub(super) fn quoted(text: &str) -> String {
-    let mut clean = String::new();
-    for word in without_secrets(text) {
-        if clean.len() > 4 * MAX_QUOTE {
-            break;
-        }
-        clean.push_str(if clean.is_empty() { "" } else { " " });
-        for url in word.split_inclusive("://") {
-            // The tool also takes `user:password@host` without a scheme.
-            let has_login = |login: &str| clean.ends_with("://") || login.contains(':');
-            let host = url.rsplit_once('@').filter(|(login, _)| has_login(login));
-            clean.push_str(host.map_or(url, |(_, host)| host));
-        }
-    }
+    let text = quotable(Content::Text, text);
+    let mut clean = text.split_whitespace().take(MAX_QUOTE).collect::<Vec<_>>().join(" ");
     if clean.chars().nth(MAX_QUOTE).is_some() {
         clean = clean.chars().take(MAX_QUOTE - 1).chain(['…']).collect();
     }

@@ -57,7 +57,10 @@ fn a_quoted_error_is_short_and_has_no_password() {
         "é".repeat(999)
     );
     let text = &read(&line).remarks[0].text;
-    assert!(text.contains("dial nats://a:4222,tls://b and c é"), "{text}");
+    assert!(
+        text.contains("dial nats://[REDACTED]@a:4222,tls://[REDACTED]@b and [REDACTED]@c é"),
+        "{text}"
+    );
     assert!(text.chars().count() < 240, "{text}");
 }
 

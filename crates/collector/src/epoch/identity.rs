@@ -6,6 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::{CaptureLine, Status};
+use nats_hindsight_snapshot::secrets::USER_SECRETS;
 
 use super::captures::add_attempt;
 use super::{Epoch, ReplyLabel};
@@ -13,7 +14,6 @@ use crate::ask::{Answer, Next, Request, WaitLimits, ask};
 use crate::connect::{Link, Role};
 use crate::peek;
 use crate::record::Clock;
-use crate::table::USER_SECRETS;
 
 const SUBJECT: &str = "$SYS.REQ.USER.INFO";
 

@@ -20,13 +20,13 @@ use std::cell::RefCell;
 
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::{CaptureLine, ExpectsLine, FilterLine, PageLine};
+use nats_hindsight_snapshot::secrets::Secretive;
 use tokio::sync::watch;
 
 use crate::ask::{Answer, WaitLimits};
 use crate::connect::Link;
 use crate::http::HttpTarget;
 use crate::record::{Clock, Recorder, Reply};
-use crate::scrub::Secretive;
 use crate::selection::Selection;
 use crate::settings::Timing;
 

@@ -8,8 +8,7 @@ use jiff::Timestamp;
 use nats_hindsight_snapshot::format::{
     FileError, SnapshotFile, WriteError, file_name, prepare_folder,
 };
-
-use crate::scrub::UserKey;
+use nats_hindsight_snapshot::secrets::UserKey;
 
 /// File in the output folder that contains the id of the collector.
 const ID_FILE: &str = ".hindsight-collector-id";

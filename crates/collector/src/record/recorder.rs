@@ -11,6 +11,7 @@ use nats_hindsight_snapshot::lines::{
     CaptureLine, EndLine, EpochLine, EventLine, ExpectsLine, FilterLine, PageLine, Redaction,
     ReplyLine,
 };
+use nats_hindsight_snapshot::secrets::{Secretive, USER_SECRETS as EVENT_SECRETS, UserKey, scrub};
 use serde_json::value::RawValue;
 use tokio::runtime::Handle;
 use tokio::sync::{OwnedSemaphorePermit, mpsc};
@@ -19,8 +20,6 @@ use tokio::task::JoinHandle;
 use super::{Sink, output::OutputError};
 use crate::coverage::Coverage;
 use crate::events::HeardEvent;
-use crate::scrub::{Secretive, UserKey, scrub};
-use crate::table::USER_SECRETS as EVENT_SECRETS;
 
 /// Most lines that wait for the writer.
 const QUEUE: usize = 64;

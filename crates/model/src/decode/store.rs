@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Limits, Line, Reply, UNTIMED};
+use nats_hindsight_snapshot::secrets;
 use smol_str::SmolStr;
 
 use super::amend::Amendments;
@@ -81,6 +82,7 @@ impl<'a> Store<'a> {
                 Ok(event) => self.epoch.events.extend(event),
                 Err(why) => {
                     let (endpoint, source) = (Endpoint::EVENTS, line.subject.clone());
+                    let why = secrets::quotable(secrets::Content::Text, &why).into_owned();
                     self.epoch.malformed.push(Malformed { endpoint, source, why });
                 }
             },
@@ -115,7 +117,8 @@ impl<'a> Store<'a> {
 
     fn add_malformed(&mut self, line: &Reply<'_>, why: &str) {
         let source = line.source.clone().unwrap_or_default().into_owned();
-        let (endpoint, why) = (line.endpoint.clone(), why.to_owned());
+        let (endpoint, why) =
+            (line.endpoint.clone(), secrets::quotable(secrets::Content::Text, why).into_owned());
         self.epoch.malformed.push(Malformed { endpoint, source, why });
     }
 

@@ -2,46 +2,36 @@
 
 use std::borrow::Cow;
 
+use nats_hindsight_bundle::log::Message;
+use nats_hindsight_snapshot::secrets::{Content, quotable};
+
+use super::matcher::{self, Values};
+
 /// Most bytes of a message that are kept.
 const MAX_QUOTED: usize = 300;
 
 /// Most bytes of the form of a line that the catalogue does not know.
 const MAX_FORM: usize = 160;
 
-const MASK: &str = "[REDACTED]";
-
-/// What follows these words came from a client, or is a secret.
-const SECRET_FROM: [&str; 2] = ["proto=", "Token \""];
-
-/// A message without the credentials in URLs, tokens and the bytes that a client sent.
-pub(super) fn masked(message: &str) -> Cow<'_, str> {
-    if memchr::memchr3(b'@', b'=', b'"', message.as_bytes()).is_none() {
-        return message.into();
+/// A message without its secrets, if it has any. `text` is its part behind the connection, group or store, and
+/// `values` are what the catalogue has found in that part.
+pub(super) fn rebuilt(message: &str, text: &str, values: &Values<'_>) -> Option<String> {
+    let scope = &message[..message.len() - text.len()];
+    let (typed, rest) = text.split_at(values.typed);
+    // Only the quoted parts of a scope come from a client.
+    let scope = if scope.contains('"') { quotable(Content::Name, scope) } else { scope.into() };
+    match (scope, quotable(values.content, rest)) {
+        (Cow::Borrowed(_), Cow::Borrowed(_)) => None,
+        (scope, rest) => Some([&scope, typed, &rest].concat()),
     }
-    let secret =
-        SECRET_FROM.iter().filter_map(|words| Some(message.find(words)? + words.len())).min();
-    let mut message =
-        secret.map_or(Cow::Borrowed(message), |at| [&message[..at], MASK].concat().into());
-    if message.contains('@') {
-        message =
-            message.split_inclusive([' ', ',']).map(without_credentials).collect::<String>().into();
-    }
-    message
 }
 
-/// `nats://user:password@host`, `nats://token@host` and `user:password@host`. A password may contain an `@` itself.
-fn without_credentials(word: &str) -> Cow<'_, str> {
-    let Some((before, host)) = word.rsplit_once('@') else { return word.into() };
-    let start = before.len() - before.trim_start_matches(['"', '\'', '(', '[']).len();
-    // The server writes the user of a connection as `ACCOUNT/user:NAME`, and names are often mail addresses.
-    let is_login = before.contains("/user:") || before.starts_with("user:");
-    match before.find("://") {
-        Some(at) => format!("{}{MASK}@{host}", &before[..at + 3]).into(),
-        None if before.contains(':') && !is_login => {
-            format!("{}{MASK}@{host}", &before[..start]).into()
-        }
-        None => word.into(),
-    }
+/// A message that a saved report quotes, without its secrets.
+pub fn quotable_message(message: &str) -> Cow<'_, str> {
+    let start = message.len() - Message::of(message.as_bytes()).text.len();
+    let text = message.get(start..).unwrap_or(message);
+    let values = matcher::find(text, |_| true).map(|(_, values)| values).unwrap_or_default();
+    rebuilt(message, text, &values).map_or(message.into(), Cow::Owned)
 }
 
 /// The part of a text that may be kept.
@@ -49,7 +39,7 @@ pub(super) fn cut(text: &str) -> &str {
     &text[..text.floor_char_boundary(MAX_QUOTED)]
 }
 
-/// Writes a message without its numbers and quoted parts, so that lines that differ only in these are equal.
+/// Writes a message without its numbers, quoted parts and structs, so that lines that differ only in these are equal.
 pub(super) fn form(message: &str, into: &mut String) {
     into.clear();
     let (mut rest, mut is_in_word) = (message, false);
@@ -64,6 +54,11 @@ pub(super) fn form(message: &str, into: &mut String) {
                 is_end
             });
             rest = end.map_or("", |end| &rest[end + 1..]);
+        } else if next == '{' || (next == '[' && into.ends_with("map")) {
+            // Go prints a struct without the names of its fields, so nothing marks a password in it.
+            let closing = if next == '{' { '}' } else { ']' };
+            into.extend([next, '…', closing]);
+            rest = rest.rsplit_once(closing).map_or("", |(_, behind)| behind);
         } else if next.is_ascii_digit() {
             into.push('#');
             rest = rest.trim_start_matches(|c: char| c.is_ascii_digit());
@@ -76,7 +71,7 @@ pub(super) fn form(message: &str, into: &mut String) {
 
 #[cfg(test)]
 mod tests {
-    use super::{form, masked};
+    use super::{form, quotable_message as masked};
 
     #[test]
     fn no_secret_is_left() {
@@ -84,6 +79,9 @@ mod tests {
             "Error trying to connect to route: nats://ruser:s3cret@10.0.0.1:6222",
             r#"remote "tls://s3cret@hub:7422" failed"#,
             "routes [nats://a:s3cret@h1,nats://a:p@s3cret@h2]",
+            r#"10.0.0.1:5 - cid:7 - "v1.0:go:nats://s3cret@h" - Slow Consumer Detected"#,
+            r#"Account fetch failed: could not fetch <"https://h/A?t=s3cret">: 500"#,
+            "nats-server: unrecognized cipher s3cret",
             "dial ruser:s3cret@host",
             "Client parser ERROR, state=0, i=0: proto='\"CONNECT s3cret\"...'",
             r#"authentication error - Token "s3cret""#,
@@ -92,6 +90,8 @@ mod tests {
         }
         let user = r#"authentication error - User "pay@example.com""#;
         assert_eq!(masked(user), user);
+        let names = "JetStream cluster new consumer leader for 'a:b@c > token=x > pass:y'";
+        assert_eq!(masked(names), names);
     }
 
     #[test]
@@ -99,5 +99,7 @@ mod tests {
         let mut text = String::new();
         form(r#"Can't load 'A > B' at 12.5: "a \" b" twice"#, &mut text);
         assert_eq!(text, r#"Can't load '…' at #.#: "…" twice"#);
+        form("Bad options {gw {a} s3cret} here", &mut text);
+        assert_eq!(text, "Bad options {…} here");
     }
 }

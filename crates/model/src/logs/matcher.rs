@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 
 use aho_corasick::{AhoCorasick, AhoCorasickKind, Anchored, Input, MatchKind, StartKind};
 use memchr::memmem::Finder;
+use nats_hindsight_snapshot::secrets::Content;
 
 use super::catalogue::{CATALOGUE, Entry, Form, Writer};
 
@@ -23,6 +24,11 @@ pub(super) struct Values<'a> {
     pub(super) duration: &'a str,
     /// The words of the form that has matched.
     pub(super) words: &'static str,
+    /// The length of the start of the message that has only these words, numbers, and names of accounts, streams
+    /// and consumers.
+    pub(super) typed: usize,
+    /// What the rest can hold.
+    pub(super) content: Content,
 }
 
 impl<'a> Values<'a> {
@@ -66,9 +72,11 @@ impl Pattern {
     }
 
     fn values<'a>(&self, message: &'a str) -> Option<Values<'a>> {
+        let Form { class, words, content, .. } = *self.form;
         let mut values =
-            Values { class: self.form.class, words: self.form.words, ..Values::default() };
+            Values { class, words, content, typed: self.head.len(), ..Values::default() };
         let mut rest = message.get(self.head.len()..)?;
+        let mut is_typed = true;
         for (field, words) in &self.fields {
             let length = words.needle().len();
             let end = if length == 0 { rest.len() } else { words.find(rest.as_bytes())? };
@@ -79,6 +87,11 @@ impl Pattern {
             }
             values.set(field, value);
             rest = rest.get(end + length..)?;
+            is_typed &=
+                length > 0 && matches!(*field, "account" | "stream" | "consumer" | "number");
+            if is_typed {
+                values.typed += end + length;
+            }
         }
         Some(values)
     }

@@ -30,6 +30,8 @@ pub use catalogue::{CATALOGUE, Entry, Kind, Normal};
 pub use fold::{Copier, OnLine, OnPiece, pieces};
 pub(crate) use fold::{Folder, LogFile};
 pub use join::{UNUSED_ZONE, of_systems};
+#[doc(hidden)]
+pub use mask::quotable_message;
 pub use nats_hindsight_bundle::log::{Link, NO_YEAR};
 pub use scene::{
     Banner, Clock, NamedBy, OF_FILE, OF_MIXED_FILE, Run, Scene, Server, SystemLogs, UnknownLine,

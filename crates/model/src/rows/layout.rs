@@ -4,10 +4,11 @@ use std::sync::{Arc, LazyLock};
 
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::json::Ways;
+use nats_hindsight_snapshot::secrets::Content;
 
 use super::cell::Type;
 use super::column::{Declared, TableKind};
-use super::tables;
+use super::{Holds, tables};
 
 /// The slot of a row that holds the next row of the same list.
 pub(super) const NEXT: usize = 0;
@@ -66,6 +67,18 @@ pub(super) struct Wanted {
     /// Its place among the wanted columns of all tables of the reply.
     pub(super) number: usize,
     pub(super) of: Type,
+    /// What its text can hold, if that may be a secret.
+    pub(super) content: Option<Content>,
+}
+
+/// Names that identify a row are left as they are. That of a connection is any text, such as its command line.
+fn content(column: &Declared) -> Option<Content> {
+    let is_client = matches!(column.table, TableKind::Connections | TableKind::ClosedConnections);
+    match column.holds {
+        Holds::Message | Holds::Prose => Some(Content::Text),
+        Holds::Name if is_client && column.path == "name" => Some(Content::Name),
+        _ => None,
+    }
 }
 
 impl Layout {
@@ -127,7 +140,8 @@ impl Layout {
             if column.path.is_empty() {
                 key = Some(slot);
             } else {
-                node.at(column.path).cell = Some(Wanted { slot, number, of: column.of });
+                node.at(column.path).cell =
+                    Some(Wanted { slot, number, of: column.of, content: content(column) });
                 number += 1;
             }
         }

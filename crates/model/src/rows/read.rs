@@ -5,6 +5,7 @@ use std::mem::{replace, take};
 use std::sync::Arc;
 
 use nats_hindsight_snapshot::json::{Cursor, Single};
+use nats_hindsight_snapshot::secrets::quotable;
 use nats_hindsight_snapshot::wire::{ApiError, ServerIdentity};
 use serde::de::{Error as _, IgnoredAny};
 use smol_str::SmolStr;
@@ -196,7 +197,10 @@ impl<'a> Reader<'_, 'a> {
                 Single::Text(text) if wanted.of == Type::Time => {
                     time::usual(&text).map_or_else(|| Cell::Text(SmolStr::new(text)), Cell::Time)
                 }
-                Single::Text(text) => Cell::Text(SmolStr::new(text)),
+                Single::Text(text) => Cell::Text(match wanted.content {
+                    Some(content) => quotable(content, &text).into(),
+                    None => SmolStr::new(text),
+                }),
             },
         })?;
         self.last[wanted.number] = (json.since(start), cell);

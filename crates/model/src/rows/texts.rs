@@ -1,6 +1,7 @@
 //! Reads lists of names, and texts by name.
 
 use nats_hindsight_snapshot::json::Cursor;
+use nats_hindsight_snapshot::secrets::quotable_metadata;
 use smol_str::SmolStr;
 
 use super::cell::Cell;
@@ -20,13 +21,17 @@ pub(super) fn names(json: &mut Cursor<'_>) -> Option<Cell> {
     Some(Cell::Names(names.into()))
 }
 
-/// Texts by name. Values that are no texts are left out.
+/// Texts by name, without secrets. Values that are no texts are left out.
 pub(super) fn labels(json: &mut Cursor<'_>) -> Option<Cell> {
     if json.peek()? != b'{' {
         return json.skip().map(|()| Cell::Other);
     }
     let mut texts = Vec::new();
-    json.object(|json, key| name(json, &mut |text| texts.push((SmolStr::new(key), text))))?;
+    json.object(|json, key| {
+        name(json, &mut |text| {
+            texts.push((SmolStr::new(key), SmolStr::new(quotable_metadata(key, &text))))
+        })
+    })?;
     Some(Cell::Labels(texts.into_iter().collect()))
 }
 

@@ -7,6 +7,8 @@ mod reply;
 
 pub(super) use fragment::{TELLING, field_of};
 
+use nats_hindsight_snapshot::secrets::{Content, quotable};
+
 use super::found::Found;
 use super::json::{self, Fields, View};
 use super::{embedded, others};
@@ -164,9 +166,10 @@ fn error(view: Option<View<'_>>, who: &str, found: &mut Found) -> Option<Outcome
     Some(Outcome::Named)
 }
 
-/// A name or a description from a reply, at a length that fits into a sentence.
+/// A name or a description from a reply, without secrets and at a length that fits into a sentence.
 fn shortened(text: &str) -> String {
     const MAX: usize = 200;
+    let text = quotable(Content::Text, text);
     let end = text.floor_char_boundary(MAX);
     format!("{}{}", &text[..end], if end < text.len() { "…" } else { "" })
 }

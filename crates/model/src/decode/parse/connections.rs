@@ -6,7 +6,7 @@ use nats_hindsight_snapshot::wire::{Connection, Connz, UserClaims};
 use smol_str::SmolStr;
 
 use super::reply::Content;
-use super::text::{owned, time};
+use super::text::{client_name, owned, time};
 use crate::epoch::{ConnectionRecord, ConnzPage, Credential, Expiry, ServerIdentity};
 use crate::rows::Row;
 use crate::rows::tables::ConnectionPage;
@@ -56,7 +56,7 @@ fn connection(row: &Connection<'_>) -> Option<ConnectionRecord> {
         cid: row.cid.unwrap_or(0),
         // Servers before 2.9 name no kind; their rows are clients.
         kind: owned(row.kind.as_ref()).unwrap_or_else(|| "Client".into()),
-        name: owned(row.name.as_ref()),
+        name: client_name(row.name.as_deref()),
         lang: owned(row.lang.as_ref()),
         version: owned(row.version.as_ref()),
         ip: owned(row.ip.as_ref()),

@@ -4,7 +4,7 @@ use nats_hindsight_snapshot::lines::EventLine;
 use nats_hindsight_snapshot::wire::{ClientEvent, ServerIdentity};
 use serde::Deserialize;
 
-use super::text::{owned, time};
+use super::text::{client_name, owned, time};
 use crate::epoch::{Event, EventRecord, Leave};
 
 /// Parses an event; `None` if no check reads events of its subject.
@@ -43,7 +43,7 @@ fn disconnect(line: &EventLine<'_>) -> Result<Option<Event>, String> {
         server,
         cid,
         reason: owned(event.reason.as_ref()).unwrap_or_default(),
-        name: owned(client.name.as_ref()),
+        name: client_name(client.name.as_deref()),
         stop: time(client.stop.as_deref()),
     }))
 }

@@ -7,6 +7,7 @@ use memchr::memmem::Finder;
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Body, Reply};
 use nats_hindsight_snapshot::json::ascii_text;
+use nats_hindsight_snapshot::secrets::{Content, quotable, quotable_metadata};
 use nats_hindsight_snapshot::wire::{
     Lenient, REPLY_TYPE_PREFIX, ServiceEndpoint, ServiceMetadata, ServiceOutline,
 };
@@ -86,7 +87,11 @@ pub(super) fn work(line: &Reply<'_>, body: &Body<'_>) -> Vec<EndpointWork> {
         endpoints: Vec<EndpointWork>,
     }
     let stats = (line.endpoint == Endpoint::SRV_STATS).then(|| body.parse::<Stats>().ok());
-    stats.flatten().map(|stats| stats.endpoints).unwrap_or_default()
+    let mut endpoints = stats.flatten().map(|stats| stats.endpoints).unwrap_or_default();
+    for error in endpoints.iter_mut().filter_map(|endpoint| endpoint.last_error.as_mut()) {
+        *error = quotable(Content::Text, error).into();
+    }
+    endpoints
 }
 
 /// Cuts a body before and behind an id, if the first field `id` has it as ASCII without escapes.
@@ -137,7 +142,11 @@ fn mistyped(metadata: &Metadata, announced: &Announced) -> Vec<&'static str> {
 }
 
 fn metadata(raw: Option<&RawValue>) -> Metadata {
-    Lenient::<ServiceMetadata>::of(raw).readable().map(|all| Arc::new(all.0))
+    let mut all = Lenient::<ServiceMetadata>::of(raw).readable()?.0;
+    for (key, value) in &mut all {
+        *value = quotable_metadata(key, value).into_owned();
+    }
+    Some(Arc::new(all))
 }
 
 fn announced(raw: Option<&RawValue>) -> Announced {

@@ -2,11 +2,17 @@
 
 use jiff::Timestamp;
 use memchr::{memchr, memrchr};
+use nats_hindsight_snapshot::secrets::{Content, quotable};
 use smol_str::SmolStr;
 
 /// A copy of a text, unless it is missing or empty.
 pub(super) fn owned(text: Option<&impl AsRef<str>>) -> Option<SmolStr> {
     text.map(AsRef::as_ref).filter(|text| !text.is_empty()).map(SmolStr::new)
+}
+
+/// The name that a client gave its connection, without secrets.
+pub(super) fn client_name(name: Option<&str>) -> Option<SmolStr> {
+    owned(name.map(|name| quotable(Content::Name, name)).as_ref())
 }
 
 pub(super) fn time(text: Option<&str>) -> Option<Timestamp> {

@@ -9,6 +9,7 @@ use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::{Body, ExtraFields, Reply, UNTIMED};
 use nats_hindsight_snapshot::json::{Cursor, utf8};
 use nats_hindsight_snapshot::lines::FilterLine;
+use nats_hindsight_snapshot::secrets::saved_reply;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
@@ -105,7 +106,8 @@ impl<'a> Page<'a> {
             (PageBytes::Entry(_), None) => return Err(PageError::ArchiveLost),
         };
         let decode = |body: &[u8], detail| {
-            (detail, decode(&Reply { body: Some(Body::new(body)), ..self.reply(detail) }))
+            let body = saved_reply(&self.kind.endpoint, body);
+            (detail, decode(&Reply { body: Some(Body::new(&body)), ..self.reply(detail) }))
         };
         if let Some(is_sound) = is_sound
             && let Some(read) =

@@ -4,6 +4,8 @@ mod table;
 
 pub use table::{CATALOGUE, Kind};
 
+use nats_hindsight_snapshot::secrets::Content;
+
 use super::SECOND;
 
 /// One kind of line.
@@ -85,26 +87,32 @@ pub(super) struct Form {
     /// The class of its lines, unless they state it.
     pub(super) class: &'static str,
     pub(super) writer: Writer,
+    /// What its lines can hold besides its words, names and numbers.
+    pub(super) content: Content,
 }
 
 impl Form {
     const fn class(self, class: &'static str) -> Self {
         Self { class, ..self }
     }
+
+    const fn holding(self, content: Content) -> Self {
+        Self { content, ..self }
+    }
 }
 
 const fn server(words: &'static str) -> Form {
-    Form { words, class: "", writer: Writer::Server }
+    Form { words, class: "", writer: Writer::Server, content: Content::Text }
 }
 
 const fn connection(words: &'static str) -> Form {
-    Form { words, class: "", writer: Writer::Connection }
+    Form { words, class: "", writer: Writer::Connection, content: Content::Text }
 }
 
 const fn stderr(words: &'static str) -> Form {
-    Form { words, class: "", writer: Writer::Stderr }
+    Form { words, class: "", writer: Writer::Stderr, content: Content::Text }
 }
 
 const fn supervisor(words: &'static str) -> Form {
-    Form { words, class: "", writer: Writer::Supervisor }
+    Form { words, class: "", writer: Writer::Supervisor, content: Content::Text }
 }

@@ -1,5 +1,7 @@
 //! The rows of the catalogue. Of the forms that match a line, the first one counts.
 
+use nats_hindsight_snapshot::secrets::Content::{Configuration, Protocol, Url};
+
 use super::Folding::{Attempts, Cure, Single, UntilCured};
 use super::Normal::{Always, AtRestarts, Never};
 use super::{Entry, MINUTE, TOGETHER, connection, server, stderr, supervisor};
@@ -70,13 +72,14 @@ catalogue! {
         server("Error subscribing to forwarded {_}: system account not setup"),
     }
     Fatal "fatal" Never MINUTE ["HINT_018"] "The server cannot go on, and exits. Every line of the level `FTL` is of this kind." {
-        server("Can't start {_}"),
-        server("Can't set system account"),
+        server("Can't start {_}").holding(Url),
+        server("Can't set system account").holding(Url),
+        server("Could not start resolver").holding(Url),
         server("Error listening on {_}port"),
         server("Unable to listen for {_} connections"),
     }
     ConfigRefused "config_refused" Never Single ["HINT_018"] "The configuration is invalid, so the process exits before it logs anything." {
-        stderr("nats-server: {text}"),
+        stderr("nats-server: {text}").holding(Configuration),
     }
     CrashDump "crash_dump" Never MINUTE ["SERVER_008" "HINT_001"] "The Go runtime ends the process and prints its stacks." {
         stderr("panic: {text}").class("panic"),
@@ -107,7 +110,7 @@ catalogue! {
         server("Reloaded: {name}"),
     }
     ReloadRefused "reload_refused" Never MINUTE ["HINT_018"] "A reload failed, and the server runs on with its previous configuration." {
-        server("Failed to reload server configuration: {text}"),
+        server("Failed to reload server configuration: {text}").holding(Configuration),
     }
     Rotated "rotated" Always Single [] "The log file was rotated or reopened." {
         server("Rotated log, backup saved as").class("size"),
@@ -163,7 +166,7 @@ catalogue! {
         server("Error getting IP for {_} gateway \"{peer}\" {_}): {text}"),
     }
     LeafUnreachable "leaf_unreachable" AtRestarts Attempts ["HINT_013"] "A leaf node cannot connect to its hub." {
-        server("Error trying to connect as leafnode to remote server \"{address}\" (attempt {number}): {text}"),
+        server("Error trying to connect as leafnode to remote server \"{address}\" (attempt {number}): {text}").holding(Url),
     }
     ClusterNameConflict "cluster_name_conflict" Never MINUTE ["CLUSTER_005"] "A route was rejected, because its two servers have different cluster names." {
         server("Rejecting connection, cluster name {text}"),
@@ -202,7 +205,7 @@ catalogue! {
         connection("Producer was stalled for a total of {duration}"),
     }
     AuthFailed "auth_failed" Never MINUTE ["CONN_003" "CLUSTER_005" "CLUSTER_007" "HINT_013"] "A login was rejected." {
-        connection("authentication error - Token"),
+        connection("authentication error - Token").holding(Protocol),
         connection("authentication error - {_} \"{name}\""),
         connection("authentication error"),
     }
@@ -223,8 +226,8 @@ catalogue! {
     }
     BadProtocol "bad_protocol" Never MINUTE ["CONN_003"] "A client sent too much, or something that is not the NATS protocol. Its bytes are never kept." {
         connection("maximum payload exceeded").class("payload"),
-        connection("maximum control line exceeded").class("control line"),
-        connection("Client parser ERROR").class("parser"),
+        connection("maximum control line exceeded").class("control line").holding(Protocol),
+        connection("Client parser ERROR").class("parser").holding(Protocol),
     }
     ClientTls "client_tls" Never MINUTE ["CONN_003"] "The TLS handshake with a client failed. Probes of load balancers end in `EOF` or a reset." {
         connection("TLS handshake error: EOF").class("probe"),
@@ -237,7 +240,7 @@ catalogue! {
         server("Client Accept error: {text}"),
     }
     AccountFetch "account_fetch" Never MINUTE ["SERVER_016"] "The resolver did not return the JWT of an account, or took long to." {
-        server("Account fetch failed: {text}").class("failed"),
+        server("Account fetch failed: {text}").class("failed").holding(Url),
         server("Account [{account}] fetch took {duration}").class("slow"),
     }
     ReadLoopSlow "read_loop_slow" Never MINUTE ["HINT_020"] "Processing what one connection had sent took 2 s or more." {

@@ -102,8 +102,8 @@ impl Folder {
         }
         let text =
             utf8(line.message).map_or_else(|| String::from_utf8_lossy(line.message), Into::into);
-        let text = mask::masked(&text);
-        let said = Said::of(line, text.trim_ascii());
+        let mut rebuilt = String::new();
+        let said = Said::of(line, text.trim_ascii(), &mut rebuilt);
         let is_own = matches!(line.origin, Origin::Server | Origin::Syslog) && !said.is_foreign();
         let is_warning = line.level >= Some(Level::Warning);
         if !is_own && said.entry.is_none() && !self.continues_paste(line) {

@@ -1,10 +1,10 @@
 //! Takes a known line apart into its fixed words and its values, for a redacted copy.
 
 use nats_hindsight_bundle::log::{Connection, Line, Link, Message, Scope};
+use nats_hindsight_snapshot::secrets::REDACTED;
 
 use super::said::Said;
 use crate::logs::catalogue::Kind;
-use crate::logs::mask;
 use crate::rows::Holds;
 
 /// Gets each part of a message with what it holds; `None` for words of the catalogue and for counts.
@@ -22,11 +22,10 @@ pub trait Copier: Sync {
 /// Gives the parts of a line to `each`. Returns `false`, and gives nothing, if the line is of no known kind.
 pub fn pieces(line: &Line<'_>, each: &mut OnPiece<'_>) -> bool {
     let text = String::from_utf8_lossy(line.message);
-    let text = mask::masked(&text);
-    let message = text.trim_ascii();
-    let said = Said::of(line, message);
+    let mut rebuilt = String::new();
+    let said = Said::of(line, text.trim_ascii(), &mut rebuilt);
     let Some(kind) = said.kind() else { return false };
-    scope(message, each);
+    scope(said.message, each);
     let mut parts = said.values.words.split('{');
     let head = parts.next().unwrap_or_default();
     each(None, head);
@@ -43,7 +42,7 @@ pub fn pieces(line: &Line<'_>, each: &mut OnPiece<'_>) -> bool {
     }
     // The value of an option may be a password.
     let has_value = kind == Kind::OptionReloaded && !rest.is_empty();
-    each(Some(Holds::Message), if has_value { "[REDACTED]" } else { rest });
+    each(Some(Holds::Message), if has_value { REDACTED } else { rest });
     true
 }
 

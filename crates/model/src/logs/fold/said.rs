@@ -3,6 +3,7 @@
 use nats_hindsight_bundle::log::{Connection, Level, Line, Link, Message, Origin, Scope};
 
 use crate::logs::catalogue::{Entry, Kind, Writer};
+use crate::logs::mask;
 use crate::logs::matcher::{self, Values};
 use crate::rows::span;
 
@@ -26,7 +27,19 @@ fn text(part: &[u8]) -> &str {
 }
 
 impl<'a> Said<'a> {
-    pub(super) fn of(line: &Line<'_>, message: &'a str) -> Self {
+    /// What a message says, without its secrets. If it has any, it is written anew into `rebuilt`.
+    pub(super) fn of(line: &Line<'_>, message: &'a str, rebuilt: &'a mut String) -> Self {
+        let said = Self::parse(line, message, is_plausible);
+        let is_quoted = said.entry.is_some() || line.level >= Some(Level::Warning);
+        if is_quoted && let Some(safe) = mask::rebuilt(message, said.text, &said.values) {
+            *rebuilt = safe;
+            // What made it plausible may be hidden now.
+            return Self::parse(line, rebuilt, |_, _| said.entry.is_some());
+        }
+        said
+    }
+
+    fn parse(line: &Line<'_>, message: &'a str, accepts: impl Fn(Kind, &str) -> bool) -> Self {
         let Message { scope, text: rest } = Message::of(message.as_bytes());
         let rest = message.get(message.len() - rest.len()..).unwrap_or_default();
         let link =
@@ -40,11 +53,14 @@ impl<'a> Said<'a> {
             (Writer::Server, _) => link != Link::Client,
             (Writer::Connection, _) => true,
         };
-        let found = matcher::find(rest, may).filter(|(entry, _)| is_plausible(entry.kind, rest));
+        let found = matcher::find(rest, may).filter(|(entry, _)| accepts(entry.kind, rest));
         let is_fatal = line.level == Some(Level::Fatal) && line.origin != Origin::Unsure;
         let entry =
             if is_fatal { Some(Kind::Fatal.entry()) } else { found.map(|(entry, _)| entry) };
-        let values = found.filter(|_| !is_fatal).map(|(_, values)| values).unwrap_or_default();
+        let mut values = found.map(|(_, values)| values).unwrap_or_default();
+        if is_fatal {
+            values = Values { typed: values.typed, content: values.content, ..Values::default() };
+        }
         let mut said =
             Self { message, text: rest, entry, values, link, connection: None, node: "" };
         match scope {

@@ -4,59 +4,47 @@
 //! server sent it, including escapes and the order of fields. It does not need valid JSON: a cut or
 //! damaged reply must not leak more than a whole one.
 
+use std::borrow::Cow;
 use std::ops::Range;
 
-use nats_hindsight_snapshot::hex;
-use nats_hindsight_snapshot::wire::{ANONYMOUS_USER, is_anonymous_user};
-use sha2::{Digest, Sha512_256};
+use memchr::memmem;
+use ring::digest::{SHA512_256, digest};
 
-/// Replaces a credential.
-const REDACTED: &[u8] = b"[REDACTED]";
+use super::REDACTED;
+use super::fields::{self, AUTHORIZED_USER, Secretive};
+use crate::wire::{ANONYMOUS_USER, is_anonymous_user};
+use crate::{Endpoint, hex};
 
 /// Bytes of a digest that stand for a user: enough to tell a million users apart.
 const DIGEST: usize = 8;
 
 /// The key with which names of users are hidden. Without it, nobody can find a name by trying.
 #[derive(Clone)]
-pub(crate) struct UserKey(String);
+pub struct UserKey(String);
 
 impl UserKey {
-    pub(crate) fn new(key: String) -> Self {
+    /// Saved replies come with no key, and their reports must be the same in every run.
+    const OF_SAVED: Self = Self(String::new());
+
+    /// A key of any length.
+    pub fn new(key: String) -> Self {
         Self(key)
     }
 
     /// What stands in place of a user: the same for the same user, and nothing to read.
     fn hide(&self, user: &[u8]) -> Vec<u8> {
         // This hash cannot be continued, so it may simply begin with the key.
-        let digest = Sha512_256::new().chain_update(&self.0).chain_update([0]).chain_update(user);
+        let digest = digest(&SHA512_256, &[self.0.as_bytes(), &[0], user].concat());
         // `SERVER_007` needs to know that this client had no credentials.
         let start = if is_anonymous_user(user) { ANONYMOUS_USER } else { "[REDACTED " };
-        format!("{start}{}]", hex(&digest.finalize()[..DIGEST])).into_bytes()
+        format!("{start}{}]", hex(&digest.as_ref()[..DIGEST])).into_bytes()
     }
 }
 
 /// Paths name at most this many levels. Deeper fields are scrubbed too.
 const DEPTH: usize = 64;
 
-/// A field that can contain a credential.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Secretive {
-    /// Replaces the whole value by a digest, unless it is a public user nkey: nats-server 2.10 puts
-    /// auth tokens here.
-    UserName(&'static str),
-    /// Hides the signature of a JWT. Without it, nobody can log in with the rest.
-    JwtSignature(&'static str),
-    /// Hides every text in a list: arguments on a command line can be passwords.
-    Texts(&'static str),
-}
-
 impl Secretive {
-    fn key(self) -> &'static str {
-        match self {
-            Self::UserName(key) | Self::JwtSignature(key) | Self::Texts(key) => key,
-        }
-    }
-
     /// The part of the value, without quotes, to replace.
     fn secret(self, value: &[u8]) -> Option<Range<usize>> {
         match self {
@@ -73,14 +61,14 @@ impl Secretive {
                 }
             }
         }
-        .filter(|range| value.get(range.clone()) != Some(REDACTED))
+        .filter(|range| !value[range.clone()].starts_with(b"[REDACTED"))
     }
 
     /// What stands in its place.
     fn replacement(self, secret: &[u8], key: &UserKey) -> Vec<u8> {
         match self {
             Self::UserName(_) => key.hide(&unescaped(secret)),
-            Self::JwtSignature(_) | Self::Texts(_) => REDACTED.to_vec(),
+            Self::JwtSignature(_) | Self::Texts(_) => REDACTED.into(),
         }
     }
 }
@@ -94,11 +82,7 @@ fn is_public_nkey(value: &[u8]) -> bool {
 
 /// Replaces credentials. Returns the new body and the paths of the fields concerned, each once, in
 /// order of appearance; `None` if there was nothing to replace.
-pub(crate) fn scrub(
-    body: &[u8],
-    fields: &[Secretive],
-    key: &UserKey,
-) -> Option<(Vec<u8>, Vec<String>)> {
+pub fn scrub(body: &[u8], fields: &[Secretive], key: &UserKey) -> Option<(Vec<u8>, Vec<String>)> {
     let mut scan = Scan { body, at: 0, stack: Vec::new(), depth: 0 };
     let mut out = Vec::new();
     let mut copied = 0;
@@ -122,6 +106,22 @@ pub(crate) fn scrub(
     }
     out.extend_from_slice(body.get(copied..)?);
     Some((out, paths))
+}
+
+/// A reply that somebody else saved or gathered, without the credentials that the collector removes.
+pub fn saved_reply<'a>(endpoint: &Endpoint, body: &'a [u8]) -> Cow<'a, [u8]> {
+    let fields = fields::of_endpoint(endpoint);
+    // Most lists of connections were requested without `auth`, and they are large.
+    if !fields.iter().any(|field| memmem::find(body, field.key().as_bytes()).is_some()) {
+        return body.into();
+    }
+    scrub(body, fields, &UserKey::OF_SAVED).map_or(body.into(), |(body, _)| body.into())
+}
+
+/// What [`saved_reply`] puts in place of a user, if it hides that user.
+pub fn saved_user(user: &str) -> Option<String> {
+    AUTHORIZED_USER.secret(user.as_bytes())?;
+    String::from_utf8(UserKey::OF_SAVED.hide(user.as_bytes())).ok()
 }
 
 /// A string that is the value of a key, or an element of a list under a key.
@@ -279,7 +279,7 @@ mod tests {
         assert_eq!(of("orders", "a"), of("\\u006frders", "a"), "however it is escaped");
         assert_ne!(of("orders", "a"), of("billing", "a"));
         assert_ne!(of("orders", "a"), of("orders", "b"));
-        assert_eq!(hidden("orders").len(), "[REDACTED 0123456789abcdef]".len());
+        assert_eq!(hidden("orders"), "[REDACTED 62492ab96f936902]", "as in earlier recordings");
     }
 
     #[test]

@@ -3,9 +3,11 @@
 //! | module | does |
 //! |---|---|
 //! | `word` | keeps the codes and fixed words that the types hold as `&'static str` |
+//! | `secrets` | removes the secrets that older releases quoted |
 //! | `validate` | refuses what outputs rely on and a file can get wrong, such as the indexes of epochs |
 //! | `upgrade` | fills in what reports 1.0 and 1.1 lack |
 
+mod secrets;
 mod upgrade;
 mod validate;
 pub(super) mod word;
@@ -30,7 +32,7 @@ impl Saved {
     /// # Errors
     /// Says what is inconsistent, or which limit it exceeds.
     pub fn into_report(self) -> Result<Report, String> {
-        let Self(mut report) = self;
+        let mut report = secrets::removed(self.0)?;
         validate::report(&report)?;
         upgrade::report(&mut report);
         Ok(report)

@@ -8,6 +8,7 @@ use std::path::Path;
 use flate2::read::MultiGzDecoder;
 use nats_hindsight_bundle::encoding::{decode, is_text};
 use nats_hindsight_model::intake::Source;
+use nats_hindsight_snapshot::secrets::{Content, quotable};
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 
@@ -18,6 +19,9 @@ pub(super) const MAX_GIB: u64 = 1;
 
 /// Bytes at the start of a file that show whether it may be a report.
 const HEAD: u64 = 64 << 10;
+
+/// A longer report is measured before it is kept in memory, because a small file can unpack to any size.
+const UNMEASURED: u64 = 32 << 20;
 
 /// The fields at the top of a report. After `jq --sort-keys`, another one than `report` comes first.
 const FIELDS: [&str; 9] = [
@@ -34,25 +38,38 @@ const FIELDS: [&str; 9] = [
 
 /// The report in a source; `None` if it is something else. The intake explains a path that cannot be read.
 pub(super) fn read<T: DeserializeOwned>(source: &Source) -> Result<Option<T>, String> {
-    let Some((mut bytes, rest)) = head(source) else { return Ok(None) };
-    let is_certain = is_marked(&decode(&bytes).text);
-    let most = MAX_GIB << 30;
-    let too_large = || format!("it is larger than the limit of {MAX_GIB} GiB");
-    let whole = match source {
-        Source::Path(path) if fs::metadata(path).is_ok_and(|file| file.len() > most) => {
-            Err(too_large())
-        }
-        _ => match rest.take(most).read_to_end(&mut bytes) {
-            Ok(_) if bytes.len() as u64 > most => Err(too_large()),
-            Ok(_) => Ok(()),
-            Err(error) => Err(format!("the report cannot be read to its end: {error}")),
-        },
-    };
-    match whole {
-        Ok(()) => parse(&bytes),
-        Err(why) if is_certain => Err(why),
-        Err(_) => Ok(None),
+    let Some((head, rest)) = head(source) else { return Ok(None) };
+    let is_certain = is_marked(&decode(&head).text);
+    match whole(source, head, rest, MAX_GIB << 30) {
+        Ok(Some(bytes)) => parse(&bytes),
+        _ if !is_certain => Ok(None),
+        Ok(None) => Err(format!("it is larger than the limit of {MAX_GIB} GiB")),
+        Err(error) => Err(format!("the report cannot be read to its end: {error}")),
     }
+}
+
+/// Adds the rest of a source to its start; `None` if it has more than `most` bytes.
+fn whole(
+    source: &Source,
+    mut bytes: Vec<u8>,
+    mut rest: impl Read,
+    most: u64,
+) -> io::Result<Option<Vec<u8>>> {
+    if matches!(source, Source::Path(path) if fs::metadata(path)?.len() > most) {
+        return Ok(None);
+    }
+    rest.by_ref().take(UNMEASURED).read_to_end(&mut bytes)?;
+    let more = io::copy(&mut rest.take(most), &mut io::sink())?;
+    let length = bytes.len() as u64 + more;
+    if length > most {
+        return Ok(None);
+    }
+    if more > 0 {
+        let (head, rest) = head(source).ok_or(io::ErrorKind::UnexpectedEof)?;
+        bytes = Vec::with_capacity(usize::try_from(length).map_err(io::Error::other)?);
+        head.chain(rest).take(length).read_to_end(&mut bytes)?;
+    }
+    Ok(Some(bytes))
 }
 
 /// Whether the start of a file says that it is a report.
@@ -134,7 +151,7 @@ fn parse<T: DeserializeOwned>(bytes: &[u8]) -> Result<Option<T>, String> {
             () if error.is_data() => "cannot be used",
             () => "is damaged",
         };
-        format!("the report {what} at line {line}: {cause}")
+        format!("the report {what} at line {line}: {}", quotable(Content::Text, cause))
     };
     let mut values = serde_json::Deserializer::from_str(json).into_iter::<Marked<'_>>();
     let first = values.next().transpose().map_err(explained)?;
@@ -226,6 +243,19 @@ mod tests {
             let said = systems(text.as_bytes()).unwrap_err();
             assert!(said.contains(why), "{said}");
         }
+    }
+
+    #[test]
+    fn a_long_packed_report_is_measured_and_then_read_whole() {
+        let text = REPORT.to_owned() + &" ".repeat(usize::try_from(UNMEASURED + 2 * HEAD).unwrap());
+        let bytes = zstd::encode_all(text.as_bytes(), 1).unwrap().into();
+        let source = Source::Held { name: "pipe".to_owned(), bytes };
+        let within = |most: usize| {
+            let (head, rest) = head(&source).unwrap();
+            whole(&source, head, rest, most as u64).unwrap()
+        };
+        assert!(within(text.len()).is_some_and(|bytes| bytes == text.as_bytes()));
+        assert!(within(text.len() - 1).is_none());
     }
 
     #[test]

@@ -51,6 +51,7 @@ mod rules;
 mod saved;
 mod schema;
 mod second_reader;
+mod secrets;
 mod server_002;
 mod server_claims;
 mod service_001;

@@ -4,6 +4,7 @@
 //! with its test.
 
 mod kind;
+mod quoted;
 pub(crate) mod run;
 mod systems;
 

@@ -4,6 +4,7 @@ mod hook;
 mod names;
 mod people;
 mod pipelines;
+mod secrets;
 mod webhook;
 
 use std::collections::BTreeSet;

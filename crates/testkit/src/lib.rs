@@ -16,6 +16,7 @@
 //! # }
 //! ```
 
+pub mod applications;
 mod browser;
 mod built;
 mod busy;

@@ -49,7 +49,7 @@ pub(crate) fn nats_binary_of(version: &str) -> Result<PathBuf> {
 }
 
 /// The `go` of the machine if it is recent enough, otherwise that of the wheel.
-fn go() -> Result<Command> {
+pub(crate) fn go() -> Result<Command> {
     let version = run("go env", Command::new("go").args(["env", "GOVERSION"]));
     if version.is_ok_and(|version| is_recent(&version)) {
         return Ok(Command::new("go"));

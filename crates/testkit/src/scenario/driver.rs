@@ -168,7 +168,7 @@ impl Recorder<'_> {
         match self {
             Self::Nobody => Ok(String::new()),
             Self::Collector(collector) => collector.collect(system, scenario, number, watch),
-            Self::Gatherer(gatherer) => gatherer.gather(system, scenario, number),
+            Self::Gatherer(gatherer) => gatherer.gather(system, scenario.through, number),
         }
     }
 

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use super::Scenario;
 use crate::error::{KitError, Result, io, io_at};
 use crate::process::{Process, run, tail_of_file};
 use crate::system::System;
@@ -15,7 +14,7 @@ use crate::validity::Validity;
 const LIMIT: Duration = Duration::from_mins(3);
 
 /// How archives are gathered.
-pub(super) struct Gatherer<'a> {
+pub(crate) struct Gatherer<'a> {
     /// The `nats` tool.
     nats: &'a Path,
     /// Where the archives go.
@@ -28,7 +27,7 @@ pub(super) struct Gatherer<'a> {
 
 impl<'a> Gatherer<'a> {
     /// Creates its home folder in `scratch`.
-    pub(super) fn new(
+    pub(crate) fn new(
         nats: &'a Path,
         profiles: bool,
         output: &'a Path,
@@ -47,18 +46,13 @@ impl<'a> Gatherer<'a> {
     }
 
     /// Takes one archive and returns the name of its file.
-    pub(super) fn gather(
-        &self,
-        system: &System,
-        scenario: &Scenario,
-        number: usize,
-    ) -> Result<String> {
+    pub(crate) fn gather(&self, system: &System, through: &str, number: usize) -> Result<String> {
         let file = format!("epoch-{number:03}.zip");
         let log = self.home.join("gather.log");
         let log_file = File::create(&log).map_err(io_at("cannot write", &log))?;
         let again = log_file.try_clone().map_err(io_at("cannot write", &log))?;
         let mut command = self.command();
-        command.args(credentials(system, scenario)?);
+        command.args(credentials(system, through)?);
         command.args(["audit", "gather", "--no-progress", "--output", &file]);
         if !self.profiles {
             command.arg("--no-server-profiles");
@@ -82,8 +76,8 @@ impl<'a> Gatherer<'a> {
 }
 
 /// Older gatherers log the whole address, so the user is passed separately.
-fn credentials(system: &System, scenario: &Scenario) -> Result<Vec<String>> {
-    let mut arguments = vec!["--server".to_owned(), system.address(scenario.through)?];
+fn credentials(system: &System, through: &str) -> Result<Vec<String>> {
+    let mut arguments = vec!["--server".to_owned(), system.address(through)?];
     if system.in_operator_mode() {
         let creds = system.creds_file("SYS", "gatherer", Validity::Forever)?;
         arguments.extend(["--creds".to_owned(), creds.display().to_string()]);

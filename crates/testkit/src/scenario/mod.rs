@@ -12,7 +12,7 @@ mod credentials;
 mod demo;
 mod driver;
 mod events;
-mod gatherer;
+pub(crate) mod gatherer;
 mod hostile;
 mod jetstream;
 mod listening;

@@ -1,10 +1,12 @@
 //! `cargo xtask alarms`: whom would the checks wake? Counts what they find in recordings.
 
+mod clients;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io::{self, Write};
 use std::ops::ControlFlow;
-use std::path::{Path, PathBuf};
+use std::path::{Path, PathBuf, absolute};
 use std::time::Duration;
 
 use clap::Args;
@@ -23,6 +25,8 @@ use crate::Outcome;
   cargo xtask alarms
   cargo xtask alarms ../bundles/healthy
   cargo xtask alarms --busy 60 --keep recordings
+  cargo xtask alarms --clients 10 --keep runs
+  cargo xtask alarms --judge runs
 
 A healthy system must not show anything above info.")]
 pub(crate) struct Alarms {
@@ -32,7 +36,15 @@ pub(crate) struct Alarms {
     /// seconds
     #[arg(long, value_name = "MINUTES", requires = "keep")]
     busy: Option<u64>,
-    /// Where that recording goes
+    /// Run real client libraries against the oldest and the newest pinned release for this many
+    /// minutes, and fail on any warning
+    #[arg(long, value_name = "MINUTES", requires = "keep", conflicts_with_all = ["busy", "folders"])]
+    #[arg(value_parser = clap::value_parser!(u64).range(3..=1440))]
+    clients: Option<u64>,
+    /// Analyze again what --clients kept in this folder
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["busy", "clients", "keep", "folders"])]
+    judge: Option<PathBuf>,
+    /// Where the recordings of --busy or --clients go
     #[arg(long, value_name = "DIR")]
     keep: Option<PathBuf>,
     /// A built `hindsight` to use, instead of building it first
@@ -52,10 +64,19 @@ struct Row {
 
 impl Alarms {
     pub(crate) fn run(self) -> Outcome {
+        let binary = || self.hindsight.clone().map_or_else(hindsight, Ok);
+        if let Some(folder) = &self.judge {
+            return clients::judge(&absolute(binary()?)?, folder);
+        }
+        if let (Some(minutes), Some(folder)) = (self.clients, &self.keep) {
+            let hindsight = absolute(binary()?)?;
+            clients::record(&hindsight, Duration::from_mins(minutes), folder)?;
+            return clients::judge(&hindsight, folder);
+        }
         let mut folders = self.folders.clone();
         if let (Some(minutes), Some(folder)) = (self.busy, &self.keep) {
             fs::create_dir_all(folder)?;
-            let hindsight = self.hindsight.clone().map_or_else(hindsight, Ok)?;
+            let hindsight = binary()?;
             catch_interrupts()?;
             let plan = BusyPlan { every: EVERY, epochs: minutes * 60 / EVERY.as_secs() };
             record_busy(plan, &hindsight, folder)?;

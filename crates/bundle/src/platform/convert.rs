@@ -10,9 +10,6 @@ use super::objects::{
     Condition, Container, Controller, Event, Kind, Meta, Node, Objects, Pod, Run,
 };
 
-/// The reasons of events that say that a pod was removed from its node.
-const REMOVALS: [&str; 3] = ["Evicted", "Preempted", "TaintManagerEviction"];
-
 impl Objects {
     /// Adds an object. One without a `uid` is a manifest, which shows nothing that ran.
     pub(super) fn add(&mut self, object: &Value) {
@@ -215,10 +212,11 @@ fn event(meta: Meta, object: &Value) -> Option<Event> {
         word(&object["reason"]),
         text(either("message", "note")),
     );
-    let is_probe = reason == "Killing" && ["liveness", "startup"].contains(&found.as_str());
-    if about["kind"] != "Pod" || !(is_probe || REMOVALS.contains(&reason.as_str())) {
+    if about["kind"] != "Pod" {
         return None;
     }
+    // An eviction by the kubelet is a `Warning`. Karpenter reports its drains as `Normal`.
+    let is_drain = reason == "Evicted" && object["type"] == "Normal";
     let times = [
         either("firstTimestamp", "deprecatedFirstTimestamp"),
         either("lastTimestamp", "deprecatedLastTimestamp"),
@@ -231,14 +229,15 @@ fn event(meta: Meta, object: &Value) -> Option<Event> {
     times.dedup();
     let container =
         about["fieldPath"].as_str().and_then(|path| path.split_once('{')?.1.strip_suffix('}'));
-    Some(Event {
+    let event = Event {
         meta,
         pod: text(&about["name"]),
         pod_uid: text(&about["uid"]),
         container: container.unwrap_or_default().into(),
-        reason,
+        reason: if is_drain { Event::DRAINED.into() } else { reason },
         word: found,
         node: text(&either("source", "deprecatedSource")["host"]),
         times,
-    })
+    };
+    event.kind().is_some().then_some(event)
 }

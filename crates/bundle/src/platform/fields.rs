@@ -24,13 +24,14 @@ pub(super) enum Kept {
 use Kept::{Fields, Scalar, Word};
 
 /// What is searched for in a message, and the word that is kept for it.
-const WORDS: [(&str, &str); 6] = [
+const WORDS: [(&str, &str); 7] = [
     ("low on resource: memory", "memory"),
     ("low on resource: ephemeral-storage", "ephemeral-storage"),
     ("low on resource: pids", "pids"),
     ("low on resource: inodes", "inodes"),
     ("liveness probe", "liveness"),
     ("startup probe", "startup"),
+    ("Cancelling deletion", "cancelled"),
 ];
 
 const RESOURCES: Kept = Fields(&[("limits", Fields(&[("memory", Scalar)]))]);
@@ -135,6 +136,7 @@ pub(super) const OBJECT: &[(&str, Kept)] = &[
     ("reason", Scalar),
     ("message", Word),
     ("note", Word),
+    ("type", Scalar),
     ("involvedObject", REFERENCE),
     ("regarding", REFERENCE),
     ("source", SOURCE),

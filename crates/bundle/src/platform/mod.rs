@@ -16,6 +16,8 @@ mod pasted;
 mod sections;
 
 pub use documents::{Failure, MAX_OBJECTS, Reading, may_hold_objects, read};
-pub use objects::{Condition, Container, Controller, Event, Kind, Meta, Node, Objects, Pod, Run};
+pub use objects::{
+    Condition, Container, Controller, Event, EventKind, Kind, Meta, Node, Objects, Pod, Run,
+};
 pub use pasted::in_text;
 pub use sections::{Section, each_log, has_logs};

@@ -42,7 +42,7 @@ impl Kind {
 pub struct Objects {
     pub pods: Vec<Pod>,
     pub controllers: Vec<Controller>,
-    /// Only those that tell how a pod or a container was ended.
+    /// Only those of an [`EventKind`].
     pub events: Vec<Event>,
     pub nodes: Vec<Node>,
     /// The kinds of which there was an object or a list.
@@ -156,6 +156,40 @@ pub struct Event {
     pub node: SmolStr,
     /// When it first and last happened.
     pub times: Vec<Timestamp>,
+}
+
+/// What an event says about its pod.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EventKind {
+    /// A failed probe ended a container.
+    ProbeFailed,
+    /// It was removed from its node.
+    Removed,
+    /// A volume or its sandbox could not be set up.
+    SetupFailed,
+    /// The cluster autoscaler or Karpenter provides a node for it.
+    NodeRequested,
+}
+
+impl Event {
+    /// The reason of a drain, as in the condition `DisruptionTarget`.
+    pub const DRAINED: &str = "EvictionByEvictionAPI";
+
+    pub fn kind(&self) -> Option<EventKind> {
+        match self.reason.as_str() {
+            "Killing" if ["liveness", "startup"].contains(&self.word.as_str()) => {
+                Some(EventKind::ProbeFailed)
+            }
+            // The controller gives the same reason when it cancels an eviction.
+            "TaintManagerEviction" if self.word != "cancelled" => Some(EventKind::Removed),
+            "Evicted" | "Preempted" | Self::DRAINED => Some(EventKind::Removed),
+            "FailedAttachVolume" | "FailedMount" | "FailedCreatePodSandBox" => {
+                Some(EventKind::SetupFailed)
+            }
+            "TriggeredScaleUp" | "Nominated" => Some(EventKind::NodeRequested),
+            _ => None,
+        }
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

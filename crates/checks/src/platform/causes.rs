@@ -7,7 +7,7 @@ use nats_hindsight_verdict::platform::{EndKey, KUBERNETES};
 use super::cause::{Cause, pod_named, remedy, workload_named};
 use super::ends::{self, EXITED, GRACE, SLACK};
 use super::kubectl::{cite, on_pod, on_workload};
-use super::{rollouts, states};
+use super::{rollouts, states, waits};
 use crate::report::{Finding, Severity, Subject};
 use crate::verdict::Phrase;
 
@@ -272,7 +272,9 @@ fn lost<'a>(
     }
     let pod = workload.pod(&seat.pod);
     let state = pod.and_then(|pod| {
-        states::stuck(workload, pod).or_else(|| states::node_lost(joined, workload, pod))
+        states::stuck(workload, pod)
+            .or_else(|| states::node_lost(joined, workload, pod))
+            .or_else(|| waits::failed_setup(workload, pod))
     });
     rollouts::scaled_down(workload, &seat.pod, &seat.server).or_else(|| both(end, state))
 }
@@ -318,8 +320,9 @@ fn down<'a>(joined: &Joined, workload: &'a Workload, brackets: Brackets) -> Opti
         })
     };
     let end = end.or_else(looping);
-    let state =
-        state.or_else(|| pods.iter().find_map(|pod| states::node_lost(joined, workload, pod)));
+    let state = state
+        .or_else(|| pods.iter().find_map(|pod| states::node_lost(joined, workload, pod)))
+        .or_else(|| pods.iter().find_map(|pod| waits::failed_setup(workload, pod)));
     rollouts::scaled_to_zero(workload)
         .or_else(|| both(end, state))
         .or_else(|| unconnected(workload, &pods, brackets))

@@ -1,7 +1,7 @@
 //! How the processes of a pod ended. Exit code 137 proves no lack of memory, because every SIGKILL gives it.
 
 use jiff::{SignedDuration, Timestamp};
-use nats_hindsight_model::platform::{Container, Event, Kind, Pod, Run, Workload};
+use nats_hindsight_model::platform::{Container, Event, EventKind, Kind, Pod, Run, Workload};
 
 use super::cause::{Cause, pod_named, remedy};
 use super::kubectl::{cite, in_status, on_node, on_pod, previous_log};
@@ -98,8 +98,9 @@ fn removed<'a>(workload: &'a Workload, pod: &Pod) -> Option<Cause<'a>> {
         None => return None,
     };
     let own = || {
-        events(workload, &pod.meta.name)
-            .filter(|event| event.pod_uid == pod.meta.uid && event.reason != "Killing")
+        events(workload, &pod.meta.name).filter(|event| {
+            event.pod_uid == pod.meta.uid && event.kind() == Some(EventKind::Removed)
+        })
     };
     let resource =
         own().map(|event| &event.word).chain([&pod.resource]).max().unwrap_or(&pod.resource);
@@ -122,7 +123,7 @@ fn evicted<'a>(
 ) -> Cause<'a> {
     let how = match reason {
         "Preempted" | "PreemptionByScheduler" => "preempted",
-        "EvictionByEvictionAPI" => "drained",
+        Event::DRAINED => "drained",
         _ => "evicted",
     };
     let says = pod_named("", workload, pod).text(&format!(" was {how}"));
@@ -154,7 +155,7 @@ fn events<'a>(workload: &'a Workload, pod: &str) -> impl Iterator<Item = &'a Eve
 
 /// A `StatefulSet` deletes an evicted pod at once, so only the event may tell. One about another container says nothing.
 fn of_event<'a>(workload: &'a Workload, event: &Event) -> Option<Cause<'a>> {
-    let cause = if event.reason == "Killing" {
+    let cause = if event.kind() == Some(EventKind::ProbeFailed) {
         let pod = workload.pod(&event.pod).or(workload.pods.first())?;
         workload
             .main(pod)
@@ -178,7 +179,7 @@ fn of_event<'a>(workload: &'a Workload, event: &Event) -> Option<Cause<'a>> {
             says,
             remedy(pod_named(asked, workload, &event.pod), command),
         )
-    } else {
+    } else if event.kind() == Some(EventKind::Removed) {
         let own = workload
             .pods
             .iter()
@@ -190,8 +191,11 @@ fn of_event<'a>(workload: &'a Workload, event: &Event) -> Option<Cause<'a>> {
             own.map_or(&event.node, |pod| &pod.node),
             &event.word,
         )
+    } else {
+        return None;
     };
-    let cited = cite("reason", event.reason.as_str(), (Kind::Event, &event.meta), "reason");
+    let written = if event.reason == Event::DRAINED { "Evicted" } else { &event.reason };
+    let cited = cite("reason", written, (Kind::Event, &event.meta), "reason");
     Some(Cause { time: event.times.last().copied(), ..cause.citing([cited]) })
 }
 

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `ends` | how the processes of a pod ended |
 //! | `states` | what keeps a pod from running, and the images that run |
+//! | `waits` | pods that wait for a node, a volume or a sidecar |
 //! | `rollouts` | why versions stay mixed |
 //! | `causes` | the cause of each finding that has one |
 //! | `cause`, `kubectl` | its words, details, evidence and commands |
@@ -18,6 +19,7 @@ mod platform_003_one_tag_two_images;
 mod platform_004_server_pod_at_risk;
 mod rollouts;
 mod states;
+mod waits;
 
 #[doc(hidden)]
 pub use causes::{Brackets, Explained, explain};

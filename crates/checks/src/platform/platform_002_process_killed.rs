@@ -1,6 +1,6 @@
 //! `PLATFORM_002`: Kubernetes or the kernel ended a server or a service instance.
 
-use nats_hindsight_model::platform::Workload;
+use nats_hindsight_model::platform::{Event, Workload};
 use nats_hindsight_verdict::platform::{Beside, Observed};
 
 use super::cause::Cause;
@@ -58,5 +58,5 @@ const LISTED: usize = 20;
 
 /// Draining a node is routine, and matters only if another finding follows from it.
 fn is_planned(end: &Cause<'_>) -> bool {
-    end.reason == "EvictionByEvictionAPI"
+    end.reason == Event::DRAINED
 }

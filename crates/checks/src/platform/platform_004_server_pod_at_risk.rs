@@ -58,6 +58,8 @@ fn judge(workload: &Workload, _: &Beside<'_>) -> Option<Vec<Observed>> {
     )
 }
 
+const RESTART: &str = "; the restart empties R1 memory streams";
+
 /// What is wrong with a process under a limit, and what to do.
 type Rule = fn(&Process, u64) -> Option<(String, &'static str)>;
 
@@ -75,7 +77,7 @@ fn max_memory_store(process: &Process, limit: u64) -> Option<(String, &'static s
     let own = process.max_memory_store.filter(|own| *own >= limit)?;
     Some((
         format!("a max_memory_store of {}", bytes(own)),
-        "set max_memory_store well below the memory limit of ",
+        "set max_memory_store above what memory streams need, and well below the memory limit of ",
     ))
 }
 
@@ -87,7 +89,8 @@ fn memory<'a>(workload: &'a Workload, seat: &Seat, rule: Rule) -> Option<Cause<'
         .text(" has a limit of ")
         .name(&main.limit)
         .text(&format!(" and {wrong}"));
-    let remedy = remedy(workload_named(step, workload), on_pod("describe", workload, &seat.pod));
+    let step = workload_named(step, workload).text(RESTART);
+    let remedy = remedy(step, on_pod("describe", workload, &seat.pod));
     let field = format!("spec.containers[name={}].resources.limits.memory", main.name);
     Some(Cause::new((workload, &seat.pod), "MemoryLimit", says, remedy).citing([cite(
         "memory limit",
@@ -110,7 +113,8 @@ fn one_node(workload: &Workload) -> Option<Cause<'_>> {
         nodes.into_iter().find(|(_, pods)| pods.len() > 1 && pods.len() * 2 > all)?;
     let says = Phrase::from(format!("{} of {all} are on node ", pods.len())).name(node);
     let step = workload_named("spread the pods of ", workload)
-        .text(" over nodes with topologySpreadConstraints or anti-affinity");
+        .text(" over nodes with topologySpreadConstraints or anti-affinity")
+        .text(RESTART);
     let cited = pods.iter().map(|pod| cite("node", node, (Kind::Pod, &pod.meta), "spec.nodeName"));
     Some(
         Cause::new(

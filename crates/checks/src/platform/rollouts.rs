@@ -8,6 +8,7 @@ use smol_str::SmolStr;
 use super::cause::{Cause, pod_named, remedy, workload_named};
 use super::kubectl::{cite, on_pod, on_workload};
 use super::states::{live, stuck};
+use super::waits::{failed_setup, unready_sidecar};
 use crate::verdict::{Claim, Command, Phrase, Verb};
 use crate::words;
 
@@ -53,7 +54,7 @@ pub(super) fn held_set(workload: &Workload) -> Option<Cause<'_>> {
         (
             "OnDelete",
             "OnDelete".to_owned(),
-            "delete the old pods one at a time, or roll back ",
+            "delete the old pods one at a time, which empties their R1 memory streams, or roll back ",
             cited,
         )
     } else {
@@ -66,7 +67,7 @@ pub(super) fn held_set(workload: &Workload) -> Option<Cause<'_>> {
         (
             "Partition",
             format!("partition {}", object.partition),
-            "lower the partition, or roll back ",
+            "lower the partition, which restarts the old pods and empties their R1 memory streams, or roll back ",
             cited,
         )
     };
@@ -88,7 +89,12 @@ pub(super) fn waiting_set(workload: &Workload) -> Option<Cause<'_>> {
         .filter(|update| live(workload).any(|pod| pod.meta.revision != **update))?;
     let is_ready = |pod: &Pod| pod.conditions.iter().any(|it| it.name == "Ready" && it.is_true);
     let pod = live(workload).find(|pod| pod.meta.revision == *update && !is_ready(pod))?;
-    let (name, stuck) = (&pod.meta.name, stuck(workload, pod));
+    let (name, stuck) = (
+        &pod.meta.name,
+        stuck(workload, pod)
+            .or_else(|| failed_setup(workload, pod))
+            .or_else(|| unready_sidecar(workload, pod)),
+    );
     let says = pod_named("the rollout waits for ", workload, name).text(", which is not ready");
     let step = pod_named("find out why ", workload, name).text(" is not ready");
     let cited =

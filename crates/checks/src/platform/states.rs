@@ -9,19 +9,22 @@ use smol_str::SmolStr;
 use super::cause::{Cause, pod_named, remedy, workload_named};
 use super::ends::SLACK;
 use super::kubectl::{cite, in_status, on_node, on_pod, on_workload, previous_log};
+use super::waits::is_running;
 use crate::report::Subject;
 use crate::verdict::Phrase;
 
 pub(super) const CRASHING: &str = "CrashLoopBackOff";
 
 /// The reasons for which a container waits until somebody acts.
-const STUCK: [&str; 6] = [
+pub(super) const STUCK: [&str; 8] = [
     CRASHING,
     "ImagePullBackOff",
     "ErrImagePull",
+    "ErrImageNeverPull",
     "InvalidImageName",
     "CreateContainerConfigError",
     "CreateContainerError",
+    "RunContainerError",
 ];
 
 /// Digits of a digest in a sentence.
@@ -67,6 +70,9 @@ pub(super) fn stuck<'a>(workload: &'a Workload, pod: &Pod) -> Option<Cause<'a>> 
             )
             .citing([cited]),
         );
+    }
+    if is_running(main) {
+        return None;
     }
     let mut containers = pod.containers.iter().filter(|it| it.is_init).chain([main]);
     let waiting = containers.find(|it| STUCK.contains(&it.waiting.as_str()))?;
@@ -143,9 +149,7 @@ pub(super) struct Moved<'a> {
 pub(super) fn moved_tag<'a>(joined: &Joined, workload: &'a Workload) -> Option<Moved<'a>> {
     let mut images: BTreeMap<_, BTreeMap<&str, Vec<&Pod>>> = BTreeMap::new();
     for pod in live(workload) {
-        let running = workload
-            .main(pod)
-            .filter(|main| main.runs.last().is_some_and(|run| run.exit_code.is_none()));
+        let running = workload.main(pod).filter(|main| is_running(main));
         let Some((main, (repository, digest))) =
             running.and_then(|main| Some((main, digest_of(main)?)))
         else {

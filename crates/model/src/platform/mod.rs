@@ -14,7 +14,7 @@ mod view;
 
 pub use join::{Joined, Seat, Served, Sure};
 pub use nats_hindsight_bundle::platform::{
-    Condition, Container, Controller, Event, Kind, Meta, Node, Pod, Run,
+    Condition, Container, Controller, Event, EventKind, Kind, Meta, Node, Pod, Run,
 };
 pub use pods::{bytes_of, digest_of, full_name, is_run_of, ordinal};
 pub use seen::{Instance, Process, Seen};

@@ -7,6 +7,7 @@ mod outputs;
 mod servers;
 mod services;
 mod ticket;
+mod waits;
 
 use std::path::PathBuf;
 

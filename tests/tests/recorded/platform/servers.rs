@@ -9,7 +9,7 @@ use crate::logs::{finding, listed, report, run};
 
 const NEW: &str = "nats:2.14.7-alpine";
 
-fn lost() -> Ticket {
+pub(super) fn lost() -> Ticket {
     Ticket::then(|epoch| epoch.kill("nats-2"))
 }
 

@@ -58,6 +58,9 @@ impl fmt::Display for Release {
 pub struct Releases {
     /// When it was last compared with its sources.
     pub date: Date,
+    /// The day of its newest advisory, if the file states it.
+    #[doc(hidden)]
+    pub advisories_date: Option<Date>,
     /// The oldest first.
     #[serde(rename = "line")]
     pub lines: Vec<ReleaseLine>,
@@ -169,6 +172,12 @@ pub enum Usage {
     ReplicatedWorkQueue,
     /// A consumer in clustered JetStream.
     ClusteredConsumer,
+    /// A stream with file storage and a `max_msgs_per_subject` of 1.
+    #[doc(hidden)]
+    FileStreamWithLastValue,
+    /// A stream with file storage and a higher `max_msgs_per_subject`.
+    #[doc(hidden)]
+    FileStreamWithHistory,
 }
 
 impl Advisory {

@@ -36,6 +36,26 @@ fn a_mistake_in_the_file_is_named_with_its_line() {
 }
 
 #[test]
+fn an_upgrade_goes_to_the_latest_patch_and_to_a_supported_line() {
+    let report = report(incident("risky-release"), &[]);
+    let step = finding(&report, "HINT_029")["do"].to_string();
+    assert!(step.contains("to 2.12.15, and then to a supported release such as 2.14.11"), "{step}");
+}
+
+#[test]
+fn advisories_have_their_own_date_unless_the_file_is_older() {
+    let dated = report(incident("risky-release"), &[]);
+    let found = finding(&dated, "HINT_029");
+    assert_eq!(found["details"]["advisories_of"], "2026-06-29");
+    assert!(found["sure"].to_string().contains("newest advisory is of 2026-06-29"));
+
+    let files = folder([("old.toml", BUILT_IN.replace("\nadvisories_date", "\n#"))]);
+    let path = files.path().join("old.toml");
+    let undated = report(incident("risky-release"), &["--releases", path.to_str().unwrap()]);
+    assert!(finding(&undated, "HINT_029")["details"]["advisories_of"].is_null());
+}
+
+#[test]
 fn an_advisory_does_not_lead_over_an_outage() {
     let report = report(fixtures().join("cluster-faults"), &[]);
     assert_eq!(finding(&report, "HINT_029")["severity"], "warning");

@@ -6,9 +6,9 @@ use nats_hindsight_model::rows::tables::{Server, server};
 use nats_hindsight_model::rows::{Declared, Row};
 use serde_json::{Value, json};
 
-use super::running::{by_release, ended, finding, if_known};
+use super::running::{by_release, ended, if_known, upgrade_target, with_versions};
 use crate::check::Check;
-use crate::kit::{ClusterCheck, Judged, ON_CLUSTERS, Seen, scan_clusters};
+use crate::kit::{Bad, ClusterCheck, Judged, ON_CLUSTERS, Seen, scan_clusters};
 use crate::releases::{Advisory, Exposure, Release, Releases};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -25,6 +25,8 @@ pub(super) static CHECK: Check = Check {
     page: include_str!("hint_029_release_advisories.md"),
     ..ON_CLUSTERS
 };
+
+const CURRENT_GO: &str = "a build with a current Go";
 
 struct ReleaseAdvisories;
 
@@ -65,9 +67,11 @@ impl ClusterCheck for ReleaseAdvisories {
         else {
             return if_known(&running, at);
         };
-        let fixed = fixing_all(&all, data)
-            .map_or_else(|| "a build with a current Go".to_owned(), |it| format!("{it} or later"));
-        let step = Phrase::from("upgrade ").subject().text(&format!(" to {fixed}"));
+        let (fixed, target) = match fixing_all(&all, data) {
+            Some(fix) => (format!("{fix} or later"), upgrade_target(fix, at)),
+            None => (CURRENT_GO.to_owned(), CURRENT_GO.to_owned()),
+        };
+        let step = Phrase::from("upgrade ").subject().text(&format!(" to {target}"));
         let count = quantity(all.len() as u64, "security advisory", "security advisories");
         let unsupported = if ended(worst.release, at).is_some() { ", out of support" } else { "" };
         let how = if is_urgent(worst) {
@@ -100,12 +104,18 @@ impl ClusterCheck for ReleaseAdvisories {
             })
         };
         let severity = if is_urgent(worst) { Severity::Warning } else { Severity::Info };
-        finding(severity, claim, &running[&worst.release], at)
+        with_versions(Bad::of(severity, claim.proven(source(data))), &running[&worst.release], at)
+            .detail("advisories_of", data.advisories_date.map(|date| date.to_string()))
             .key("version", &worst.release.to_string())
             .detail("fixed_in", fixed)
             .detail("advisories", all.iter().map(row).collect::<Value>())
             .into()
     }
+}
+
+fn source(data: &Releases) -> String {
+    let newest = data.advisories_date.map(|date| format!(", whose newest advisory is of {date}"));
+    format!("according to the release data of {}{}", data.date, newest.unwrap_or_default())
 }
 
 fn applies<'a>(

@@ -9,7 +9,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
-use super::running::{by_release, finding, if_known};
+use super::running::{by_release, finding, if_known, upgrade_target};
 use crate::check::Check;
 use crate::kit::{ClusterCheck, Hidden, Judged, ON_CLUSTERS, Seen, scan_clusters};
 use crate::releases::Usage;
@@ -40,6 +40,7 @@ impl ClusterCheck for ReleaseKnownDefect {
         stream::REPLICAS.declared(),
         stream::RETENTION.declared(),
         stream::STORAGE.declared(),
+        stream::MAX_MSGS_PER_SUBJECT.declared(),
         stream::CONSUMERS.declared(),
         consumer::FILTERS.declared(),
         jetstream::META.declared(),
@@ -72,7 +73,9 @@ impl ClusterCheck for ReleaseKnownDefect {
                 continue;
             }
             let names: Vec<&str> = streams.keys().copied().collect();
-            let step = Phrase::from("upgrade ").subject().text(&format!(" to {fix} or later"));
+            let step = Phrase::from("upgrade ")
+                .subject()
+                .text(&format!(" to {}", upgrade_target(fix, at)));
             let claim = Claim::new(
                 Verb::RUN,
                 Phrase::default().name(&release.to_string()).text(", which has a known defect"),
@@ -103,6 +106,7 @@ fn is_concerned(usage: Usage, row: &Row<'_, Stream>) -> bool {
     let mut filters = row.below::<Consumer>().filter_map(|one| one.get(consumer::FILTERS).ok());
     let is_wildcard =
         |subject: &SmolStr| subject.split('.').any(|token| matches!(token, "*" | ">"));
+    let per_subject = row.get(stream::MAX_MSGS_PER_SUBJECT).unwrap_or(0);
     match usage {
         Usage::BucketWithOneReplica => {
             !is_replicated && row.text(stream::NAME).is_some_and(|name| name.starts_with("KV_"))
@@ -120,6 +124,8 @@ fn is_concerned(usage: Usage, row: &Row<'_, Stream>) -> bool {
             row.above::<JetStream>().get(jetstream::META).is_ok()
                 && row.get(stream::CONSUMERS).is_ok_and(|count| count > 0)
         }
+        Usage::FileStreamWithLastValue => is(stream::STORAGE, "file") && per_subject == 1,
+        Usage::FileStreamWithHistory => is(stream::STORAGE, "file") && per_subject > 1,
         _ => false,
     }
 }

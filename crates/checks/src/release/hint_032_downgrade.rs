@@ -28,28 +28,53 @@ pub(super) static CHECK: Check = Check {
 
 struct Downgrade;
 
+/// A server in one epoch.
+#[derive(Clone, Copy, PartialEq)]
+struct ServerState {
+    release: Release,
+    assets: Option<AssetCounts>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq)]
+struct AssetCounts {
+    streams: u64,
+    consumers: u64,
+}
+
+fn count_assets(seen: &Seen<'_, Server>) -> Option<AssetCounts> {
+    let mut counts = AssetCounts::default();
+    for (_, row) in seen.replicas().ok()? {
+        counts.streams += 1;
+        counts.consumers = counts.consumers.saturating_add(row.get(stream::CONSUMERS).ok()?);
+    }
+    Some(counts)
+}
+
 impl RowCheck for Downgrade {
     type Table = Server;
-    type Past = Option<Release>;
+    type Past = Option<ServerState>;
     const COLUMNS: &'static [&'static Declared] = &[
         server::VERSION.declared(),
         server::JETSTREAM.declared(),
         jetstream::API_LEVEL.declared(),
         stream::NAME.declared(),
         stream::METADATA.declared(),
+        stream::CONSUMERS.declared(),
     ];
     const SINCE_BEFORE: bool = true;
 
     fn judge(seen: &Seen<'_, Server>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
         let release = release_of(seen)?;
-        let before = past.replace(release);
+        let assets = count_assets(seen);
+        let before = past.replace(ServerState { release, assets });
         if !seen.has_jetstream()? {
             return Ok(Outcome::NotApplicable);
         }
         if let Some(bad) = misread(seen, release, at) {
             return bad.into();
         }
-        let before = before.ok_or(Reason::FirstEpoch)?;
+        let ServerState { release: before, assets: assets_before } =
+            before.ok_or(Reason::FirstEpoch)?;
         if release.line() >= before.line() {
             return Ok(Outcome::Ok);
         }
@@ -59,10 +84,14 @@ impl RowCheck for Downgrade {
             .lines_after(release)
             .filter(|line| line.latest.line() <= before.line());
         let floor = left.filter_map(|line| line.floor).max().filter(|floor| release < *floor);
+        let has_kept_all = release >= REFUSING && assets.is_some() && assets == assets_before;
         let step = match floor {
             Some(floor) => Phrase::from("back up the store_dir of ")
                 .subject()
                 .text(&format!(", and upgrade it to at least {floor}")),
+            None if has_kept_all => {
+                Phrase::from("check that the rollback of ").subject().text(" was intended")
+            }
             None => Phrase::from("check that no stream or consumer is missing on ").subject(),
         };
         let below = floor
@@ -80,7 +109,7 @@ impl RowCheck for Downgrade {
         let (kind, severity) = if floor.is_some() {
             ("below_floor", Severity::Critical)
         } else {
-            ("downgraded", Severity::Warning)
+            ("downgraded", if has_kept_all { Severity::Info } else { Severity::Warning })
         };
         finding(severity, claim, &[seen], at)
             .columns(Vec::new())

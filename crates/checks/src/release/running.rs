@@ -44,6 +44,18 @@ pub(super) fn ended(release: Release, at: &Judging<'_>) -> Option<Date> {
     at.settings.releases().end_of_support(release).filter(|end| *end <= today(at))
 }
 
+/// Where to upgrade to for a fix. The first release with it may have other defects, or be out of support.
+pub(super) fn upgrade_target(fix: Release, at: &Judging<'_>) -> String {
+    let data = at.settings.releases();
+    let patch = data.line_of(fix).map_or(fix, |line| line.latest.max(fix));
+    match data.lines_after(fix).find(|line| ended(line.latest, at).is_none()) {
+        Some(line) if ended(fix, at).is_some() => {
+            format!("{patch}, and then to a supported release such as {}", line.latest)
+        }
+        _ => patch.to_string(),
+    }
+}
+
 /// The verdict on releases of which the data knows nothing bad.
 pub(super) fn if_known(running: &ByRelease<'_, '_>, at: &Judging<'_>) -> Judged {
     let is_newer = running.keys().any(|release| at.settings.releases().is_newer(*release));
@@ -57,11 +69,14 @@ pub(super) fn finding(
     servers: &[&Seen<'_, Server>],
     at: &Judging<'_>,
 ) -> Bad {
+    let source = format!("according to the release data of {}", at.settings.releases().date);
+    with_versions(Bad::of(severity, claim.proven(source)), servers, at)
+}
+
+/// Adds the date of the data and the versions of some servers to a finding.
+pub(super) fn with_versions(bad: Bad, servers: &[&Seen<'_, Server>], at: &Judging<'_>) -> Bad {
     let date = at.settings.releases().date;
     let facts = servers.iter().flat_map(|one| one.told_facts(&[server::VERSION.declared()]));
     let names: Vec<&str> = servers.iter().map(|one| one.name().as_str()).collect();
-    Bad::of(severity, claim.proven(format!("according to the release data of {date}")))
-        .detail("data_of", date.to_string())
-        .detail("servers", names)
-        .facts(facts)
+    bad.detail("data_of", date.to_string()).detail("servers", names).facts(facts)
 }

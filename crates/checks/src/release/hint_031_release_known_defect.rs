@@ -12,7 +12,7 @@ use smol_str::SmolStr;
 use super::running::{by_release, finding, if_known, upgrade_target};
 use crate::check::Check;
 use crate::kit::{ClusterCheck, Hidden, Judged, ON_CLUSTERS, Seen, scan_clusters};
-use crate::releases::Usage;
+use crate::releases::{Defect, Usage};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
@@ -28,6 +28,9 @@ pub(super) static CHECK: Check = Check {
     page: include_str!("hint_031_release_known_defect.md"),
     ..ON_CLUSTERS
 };
+
+/// The defects that write a wrong `index.db`, which a fixed release still trusts.
+const STALE_INDEX: [&str; 2] = ["nats-server#8254", "nats-server#8285"];
 
 struct ReleaseKnownDefect;
 
@@ -88,7 +91,7 @@ impl ClusterCheck for ReleaseKnownDefect {
                 .values()
                 .take(5)
                 .flat_map(|(told, row)| told.facts(row, &[stream::NAME.declared()]));
-            return finding(Severity::Warning, claim, servers, at)
+            return finding(Severity::Warning, with_repair(claim, defect), servers, at)
                 .key("defect", &defect.source)
                 .detail("defect", defect.source.as_str())
                 .detail("fixed_in", fix.to_string())
@@ -98,6 +101,16 @@ impl ClusterCheck for ReleaseKnownDefect {
         }
         hidden.map_or_else(|| if_known(&running, at), Err)
     }
+}
+
+fn with_repair(claim: Claim, defect: &Defect) -> Claim {
+    if !STALE_INDEX.contains(&defect.source.as_str()) {
+        return claim;
+    }
+    claim.then(
+        "while a server is stopped for the upgrade, move msgs/index.db of these streams out of its store, \
+         so that it rebuilds the index from the messages",
+    )
 }
 
 fn is_concerned(usage: Usage, row: &Row<'_, Stream>) -> bool {

@@ -42,6 +42,7 @@ mod page;
 mod parity;
 mod platform;
 mod properties;
+mod real_clients;
 mod redacted;
 mod redacted_texts;
 mod registry;

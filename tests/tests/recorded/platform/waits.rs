@@ -34,7 +34,7 @@ fn break_reloader(ticket: &mut Ticket, pod: &str, state: &Value) {
 fn warns(ticket: &Ticket, words: &[&str]) {
     let report = ticket.report();
     assert_eq!(codes(&report), "PLATFORM_001");
-    has(finding(&report, "PLATFORM_001")["says"].as_str().unwrap(), words);
+    has(finding(&report, "PLATFORM_001")["summary"].as_str().unwrap(), words);
 }
 
 #[test]

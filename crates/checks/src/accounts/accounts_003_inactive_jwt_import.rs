@@ -43,6 +43,7 @@ impl RowCheck for InactiveJwtImport {
         declared::SUBJECT.declared(),
         declared::ACCOUNT.declared(),
         declared::KIND.declared(),
+        declared::TO.declared(),
         declared::TOKEN.declared(),
         export::SUBJECT.declared(),
         export::KIND.declared(),

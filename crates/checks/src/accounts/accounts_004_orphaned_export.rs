@@ -53,6 +53,7 @@ impl RowCheck for OrphanedExport {
         declared::SUBJECT.declared(),
         declared::ACCOUNT.declared(),
         declared::KIND.declared(),
+        declared::TO.declared(),
     ];
 
     fn judge(account: &Seen<'_, AccountDetail>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
@@ -114,7 +115,7 @@ fn bad(
     }
     let step = Phrase::from("review the exports of ")
         .subject()
-        .text(", and remove those that are not needed");
+        .text(", and remove those that are not needed. This also cuts off importers that were not in use during the recording");
     let what = words::count(subjects.len(), "unused export", "unused exports");
     let claim = Claim::new(Verb::HAVE, what, step)
         .run(Command::new("nats server account info {account_id}"))

@@ -10,14 +10,14 @@ use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::account::import;
 use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{
-    Account, AccountDetail, Connection, ConnectionPage, Import, JetStream, Stream, stream,
+    Account, AccountDetail, Connection, ConnectionPage, Import, JetStream, Source, Stream, stream,
 };
 use nats_hindsight_model::rows::{Declared, Missing, Row};
 use nats_hindsight_snapshot::Endpoint;
 use serde_json::{Value, json};
-use smol_str::SmolStr;
+use smol_str::{SmolStr, format_smolstr};
 
-use super::sharing::{Shared, overlaps};
+use super::sharing::{Shared, overlaps, with_wildcards};
 use crate::check::{Check, Follow, Scan};
 use crate::kit::{Bad, ClientLists, Hidden, Outcome, account_details, account_names, report};
 use crate::report::Severity;
@@ -82,6 +82,8 @@ impl Follow for NoSubscriptionInterest {
         open::SUBSCRIPTIONS.declared(),
         open::SUBJECTS.declared(),
         stream::SUBJECTS.declared(),
+        stream::MIRROR_DELIVER.declared(),
+        stream::source::DELIVER.declared(),
     ];
 
     fn observe(view: &View<'_>) -> Facts {
@@ -90,10 +92,11 @@ impl Follow for NoSubscriptionInterest {
         let system: BTreeSet<&SmolStr> = system.collect();
         let details = account_details(view);
         let takers = takers(&details, &system);
-        let taken = taken(view, &takers).unwrap_or_else(|reason| {
+        let mut taken = taken(view, &takers).unwrap_or_else(|reason| {
             hidden.get_or_insert_with(|| reason.into());
             Taken::new()
         });
+        add_forwarded(&details, &system, &mut taken);
         let accounts = details.into_iter().map(|(id, told)| {
             let idle = told.and_then(|told| {
                 let server = view.census().servers.get(told.server).map(|s| s.name.clone());
@@ -159,10 +162,35 @@ fn taken(view: &View<'_>, takers: &BTreeSet<SmolStr>) -> Result<Taken, Reason> {
         if !takers.contains(&id) {
             continue;
         }
-        let subjects = account.below::<Stream>().filter_map(|row| row.get(stream::SUBJECTS).ok());
-        all.entry(id).or_default().extend(subjects.flat_map(|names| names.to_vec()));
+        all.entry(id).or_default().extend(account.below().flat_map(|row| taken_by_stream(&row)));
     }
     Ok(all)
+}
+
+/// The subjects of a stream, and those on which the server receives the messages of its mirror or sources.
+fn taken_by_stream(row: &Row<'_, Stream>) -> Vec<SmolStr> {
+    let sources = row.below::<Source>().filter_map(|source| source.text(stream::source::DELIVER));
+    let prefixes = sources.chain(row.text(stream::MIRROR_DELIVER)).filter(|it| !it.is_empty());
+    let mut subjects = row.get(stream::SUBJECTS).map(|names| names.to_vec()).unwrap_or_default();
+    subjects.extend(prefixes.map(|prefix| format_smolstr!("{prefix}.>")));
+    subjects
+}
+
+/// Adds what an account passes on through another import. The last import of such a chain is judged.
+fn add_forwarded(details: &Details<'_>, system: &BTreeSet<&SmolStr>, all: &mut Taken) {
+    for (id, told) in details {
+        for row in told.iter().flat_map(|told| told.row.below::<Import>()) {
+            let Ok(shared) = Shared::active(&row) else { continue };
+            if system.contains(&shared.account) || shared.account == *id {
+                continue;
+            }
+            if shared.kind == "stream" {
+                all.entry(shared.account).or_default().insert(shared.subject);
+            } else if let Some(local) = row.text(import::LOCAL_SUBJECT) {
+                all.entry(id.clone()).or_default().insert(with_wildcards(local));
+            }
+        }
+    }
 }
 
 fn add_connections(
@@ -212,12 +240,12 @@ fn idle(
         }
         has_imports = true;
         let subject = if shared.kind == "stream" {
-            import.get(import::LOCAL_SUBJECT)?
+            with_wildcards(&import.get(import::LOCAL_SUBJECT)?)
         } else {
             shared.subject.clone()
         };
         let mut subjects = taken.get(taker(id, &shared)).into_iter().flatten();
-        if !subjects.any(|other| overlaps(other, &subject)) {
+        if !is_served_by_server(&subject) && !subjects.any(|other| overlaps(other, &subject)) {
             let path = import.path_of(import::SUBJECT.declared());
             idle.push((shared.clone(), reply.fact("import", shared.subject.as_str(), path)));
         }
@@ -225,11 +253,18 @@ fn idle(
     Ok(has_imports.then_some(idle))
 }
 
+/// Whether the server itself subscribes to a subject, which no list of connections shows: the JetStream API, acks,
+/// flow control and deliveries to mirrors. Advisories are for clients.
+fn is_served_by_server(subject: &str) -> bool {
+    let is_internal = ["$JS.", "$JSC.", "$SYS.REQ."].iter().any(|it| subject.starts_with(it));
+    is_internal && !subject.starts_with("$JS.EVENT.")
+}
+
 fn bad(idle: &[(Shared, Fact)]) -> Bad {
     let subjects: Vec<&str> = idle.iter().map(|(shared, _)| &*shared.subject).collect();
     let step = Phrase::from("review the imports of ")
         .subject()
-        .text(", and start the missing subscribers or remove the imports");
+        .text(", and start the missing subscribers. Removing an import also cuts off clients that run only at times");
     let row = |(shared, _): &(Shared, Fact)| json!({ "type": shared.kind, "subject": shared.subject, "account": shared.account });
     let imports = words::count(idle.len(), "import", "imports");
     let claim = Claim::new(Verb::HAVE, format!("{imports} without subscription interest"), step)

@@ -25,13 +25,16 @@ impl Shared {
         })
     }
 
-    /// An import as the JWT has it.
+    /// An import as the JWT has it. With `to`, the subject of a service import is the local one
+    /// (`updateAccountClaimsWithRefresh` in accounts.go).
     pub(super) fn declared(row: &Row<'_, DeclaredImport>) -> Result<Self, Missing> {
-        Ok(Self {
-            kind: row.get(declared::KIND)?,
-            account: row.get(declared::ACCOUNT)?,
-            subject: row.get(declared::SUBJECT)?,
-        })
+        let (kind, to) = (row.get(declared::KIND)?, row.get(declared::TO)?);
+        let subject = if kind == "service" && !to.is_empty() {
+            with_wildcards(&to)
+        } else {
+            row.get(declared::SUBJECT)?
+        };
+        Ok(Self { kind, account: row.get(declared::ACCOUNT)?, subject })
     }
 
     /// An export of an account.
@@ -55,6 +58,16 @@ impl Shared {
 pub(super) fn imports(row: &Row<'_, AccountDetail>) -> Result<Vec<Shared>, Missing> {
     let active = row.below::<Import>().map(|row| Shared::active(&row));
     active.chain(row.below::<DeclaredImport>().map(|row| Shared::declared(&row))).collect()
+}
+
+/// The subjects that the destination of a mapping can become: `eu.*` of `eu.$1` or `eu.{{wildcard(1)}}`.
+pub(super) fn with_wildcards(destination: &str) -> SmolStr {
+    let is_reference = |token: &str| {
+        token.starts_with("{{")
+            || token.strip_prefix('$').is_some_and(|it| it.parse::<u8>().is_ok())
+    };
+    let tokens = destination.split('.').map(|token| if is_reference(token) { "*" } else { token });
+    tokens.collect::<Vec<_>>().join(".").into()
 }
 
 /// Whether every subject that `narrow` matches is matched by `wide` as well.
@@ -88,7 +101,12 @@ pub(super) fn overlaps(one: &str, other: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{covers, overlaps};
+    use super::{covers, overlaps, with_wildcards};
+
+    #[test]
+    fn references_in_a_mapping_match_any_token() {
+        assert_eq!(with_wildcards("$KV.$2.{{wildcard(1)}}.>"), "$KV.*.*.>");
+    }
 
     #[test]
     fn subjects_overlap_both_ways() {

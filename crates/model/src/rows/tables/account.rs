@@ -156,6 +156,8 @@ pub mod declared {
         KIND: SmolStr = "type" or Zero holds Message;
         /// Activation token; empty if the export is public.
         TOKEN: SmolStr = "token" or Zero holds Jwt;
+        /// Predecessor of `local_subject`. In a service import it is the exported subject, and `subject` the local one.
+        TO: SmolStr = "to" or Zero;
     }
 }
 

@@ -37,6 +37,8 @@ pub mod account {
         STORAGE: u64 = "storage";
         /// Memory storage used by its streams in bytes, across all servers and replicas.
         MEMORY: u64 = "memory";
+        /// JetStream API requests that were answered with an error, across all servers.
+        API_ERRORS: u64 = "api.errors" is Counter;
     }
 }
 
@@ -59,6 +61,8 @@ pub mod source {
         TRANSFORMS: () = "subject_transforms";
         /// Whether it is in another domain or account.
         EXTERNAL: () = "external";
+        /// Prefix of the subjects on which its messages arrive from another account.
+        DELIVER: SmolStr = "external.deliver" or Zero;
     }
 }
 
@@ -131,6 +135,8 @@ columns! { Stream:
     MIRROR_TRANSFORMS: () = "config.mirror.subject_transforms";
     /// API prefix through which a mirror reaches an origin in another domain or account.
     MIRROR_API: SmolStr = "config.mirror.external.api" or Zero is Setting;
+    /// Prefix of the subjects on which a mirror receives its messages from another account.
+    MIRROR_DELIVER: SmolStr = "config.mirror.external.deliver" or Zero;
     /// Names of its sources.
     SOURCES: Names = "config.sources" or Zero is Setting;
     /// Placement cluster.

@@ -55,7 +55,9 @@ impl Redactor {
         let unsigned = UserClaims::of(text).map(|UserClaims { sub, name, iss, exp, nats }| {
             let [sub, name, iss] = [sub, name, iss].map(|it| it.map(|it| self.name(&it)));
             let nats = nats.map(|it| json!({"bearer_token": it.bearer_token, "subs": it.subs}));
-            let claims = json!({"sub": sub, "name": name, "iss": iss, "exp": exp, "nats": nats});
+            let iat = UserClaims::issued_at(text);
+            let claims =
+                json!({"sub": sub, "name": name, "iss": iss, "iat": iat, "exp": exp, "nats": nats});
             format!("e30.{}.", URL_SAFE_NO_PAD.encode(claims.to_string()))
         });
         let mut jwt = unsigned.unwrap_or_default() + HIDDEN;

@@ -6,6 +6,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 
 use super::tolerant::{block, field};
 
@@ -50,6 +51,20 @@ impl UserClaims {
     /// Reads the claims of a JWT. `None` if it is not a JWT, its claims cannot be read, or the
     /// server hid it, as it does for bearer tokens.
     pub fn of(jwt: &str) -> Option<Self> {
+        Self::read(jwt)
+    }
+
+    /// When a JWT was issued, in seconds since 1970.
+    #[doc(hidden)]
+    pub fn issued_at(jwt: &str) -> Option<i64> {
+        #[derive(Deserialize)]
+        struct Issued {
+            iat: i64,
+        }
+        Self::read::<Issued>(jwt).map(|claims| claims.iat)
+    }
+
+    fn read<T: DeserializeOwned>(jwt: &str) -> Option<T> {
         let mut parts = Some(jwt).filter(|jwt| jwt.len() <= LONGEST)?.split('.');
         let (_header, claims, _signature) = (parts.next()?, parts.next()?, parts.next()?);
         let claims = URL_SAFE_NO_PAD.decode(claims).ok()?;

@@ -10,7 +10,7 @@ use nats_hindsight_snapshot::Endpoint;
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
-use super::{EXPIRING_WITHIN, URGENT_WITHIN};
+use super::{EXPIRING_WITHIN, Lifetimes, SHORT_LIVED, URGENT_WITHIN};
 use crate::kit::valid_until;
 use crate::report::{Severity, rfc3339};
 use crate::verdict::{Citation, Claim, Command, Fact, FindingDraft, Judging, Phrase, Verb};
@@ -25,6 +25,7 @@ type Place<'a> = (&'a (SmolStr, u64), &'a UserConnection, Timestamp);
 pub(super) fn draft(
     key: &UserKey,
     user: &User,
+    lifetimes: &Lifetimes,
     servers: &BTreeMap<SmolStr, SmolStr>,
     out: &Judging<'_>,
 ) -> Option<FindingDraft> {
@@ -48,8 +49,15 @@ pub(super) fn draft(
     };
     let services: BTreeSet<&SmolStr> =
         soon.iter().flat_map(|(_, held, _)| &held.services).collect();
+    // Such credentials are about to expire from the moment they are issued.
+    let is_routine =
+        stage == "urgent" && lifetimes.is_within(&key.1, out.settings.millis(&SHORT_LIVED));
     Some(FindingDraft {
-        severity: if stage == "expiring" { Severity::Info } else { Severity::Warning },
+        severity: if stage == "expiring" || is_routine {
+            Severity::Info
+        } else {
+            Severity::Warning
+        },
         claim: claim(at, left(at)),
         summary: summary(stage, at, left(at), soon.len(), &services),
         key_fields: BTreeMap::from([("stage", stage.into())]),

@@ -2,6 +2,7 @@
 
 mod coverage;
 mod finding;
+mod lifetimes;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,10 +10,13 @@ use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
 use nats_hindsight_model::clusters::ClusterTracker;
 use nats_hindsight_model::epoch::Expiry;
+use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::users::{User, UserFacts, UserKey};
 use nats_hindsight_snapshot::Endpoint;
 
 use self::coverage::{ConnectionCoverage, ServerCoverage};
+use self::lifetimes::Lifetimes;
 use crate::check::{Check, Follow, Kind, Scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -28,7 +32,7 @@ pub(super) static CHECK: Check = Check {
     subject: "user, server",
     required: REQUIRED,
     enriching: SERVER_ENDPOINTS,
-    thresholds: &[&EXPIRING_WITHIN, &URGENT_WITHIN],
+    thresholds: &[&EXPIRING_WITHIN, &URGENT_WITHIN, &SHORT_LIVED],
     scan: Scan::follow::<CredentialsExpiring>(),
     page: include_str!("page.md"),
 };
@@ -43,6 +47,12 @@ static URGENT_WITHIN: Threshold = Threshold::seconds(
     "urgent_within",
     86_400,
     "credentials that expire within this time are reported as a warning",
+);
+
+static SHORT_LIVED: Threshold = Threshold::seconds(
+    "short_lived",
+    8 * 3600,
+    "credentials that were issued for no longer than this stay info until they expire",
 );
 
 /// Without connections neither users nor the servers that hold them can be judged.
@@ -65,24 +75,27 @@ struct State {
 }
 
 impl Follow for CredentialsExpiring {
-    type Facts = UserFacts;
+    type Facts = (UserFacts, Lifetimes);
     type State = State;
+    const COLUMNS: &'static [&'static Declared] = &[open::JWT.declared()];
     const KINDS: &'static [Kind] = &[
         Kind { subject: "user", required: REQUIRED },
         Kind { subject: "server", required: REQUIRED },
     ];
 
-    fn observe(view: &View<'_>) -> UserFacts {
-        UserFacts::of(view)
+    fn observe(view: &View<'_>) -> Self::Facts {
+        let facts = UserFacts::of(view);
+        let lifetimes = Lifetimes::of(view, &facts);
+        (facts, lifetimes)
     }
 
-    fn judge(state: &mut State, facts: &UserFacts, out: &mut Judging<'_>) {
+    fn judge(state: &mut State, (facts, lifetimes): &Self::Facts, out: &mut Judging<'_>) {
         let clusters = state.tracker.next_epoch(&facts.census, out.context.time);
         let coverage = ConnectionCoverage::new(facts, &clusters);
         report_names(facts, out);
         judge_servers(&coverage, out);
         for (key, user) in &facts.users {
-            state.judge_user(key, user, &coverage, out);
+            state.judge_user(key, user, lifetimes, &coverage, out);
         }
         state.judge_found_users_that_left(facts, &coverage, out);
         state.judge_good_users_that_left(facts, &coverage, out);
@@ -123,11 +136,12 @@ impl State {
         &mut self,
         key: &UserKey,
         user: &User,
+        lifetimes: &Lifetimes,
         coverage: &ConnectionCoverage,
         out: &mut Judging<'_>,
     ) {
         let subject = subjects::user(key);
-        if let Some(draft) = finding::draft(key, user, &coverage.names, out) {
+        if let Some(draft) = finding::draft(key, user, lifetimes, &coverage.names, out) {
             let with_services = user.connections.values().all(|held| !held.services.is_empty());
             self.found.insert(key.clone(), with_services);
             return out.finding(subject, draft);

@@ -59,6 +59,7 @@ impl RouteCheck for HighRouteRtt {
     fn judge(mesh: &Mesh<'_>, at: &Judging<'_>) -> Judged {
         let long = Duration::from_millis(at.settings.count(&RTT).max(1));
         let pairs = mesh.pairs_with(|link| link.rtt(route::RTT).is_some_and(|rtt| rtt >= long));
+        let is_distance = pairs.values().any(|links| is_distant(links, long));
         // One busy connection is no distance, so the shortest round trip at either end counts.
         let shortest = pairs.into_iter().filter_map(|(pair, links)| {
             let measured = links.into_iter().filter_map(|link| Some((link.rtt(route::RTT)?, link)));
@@ -76,7 +77,11 @@ impl RouteCheck for HighRouteRtt {
             at.measure(&mesh.subject(), rtt_reading("route RTT", rtt, long));
         }
         if let Some(farthest) = far.first() {
-            return bad(farthest, &far, mesh, long).into();
+            let bad = bad(farthest, &far, mesh, long);
+            if is_distance {
+                return bad.into();
+            }
+            return bad.milder().kind("scattered").claim(scattered(farthest, mesh)).into();
         }
         if mesh.is_alone() {
             return Ok(Outcome::NotApplicable);
@@ -107,6 +112,28 @@ impl RouteCheck for HighRouteRtt {
             Some(Suspicion::new(Verb::HAVE, what, proof))
         })
     }
+}
+
+/// Whether the RTTs between two servers are high for a reason that lasts. A long path delays all their routes alike,
+/// while a busy moment delays each ping by a different time.
+fn is_distant(links: &[Link<'_, Route>], long: Duration) -> bool {
+    let mut micros: Vec<u128> =
+        links.iter().filter_map(|link| link.rtt(route::RTT)).map(|rtt| rtt.as_micros()).collect();
+    micros.sort_unstable();
+    let Some(&lowest) = micros.first() else { return false };
+    let agree = micros[micros.len() * 3 / 4] * 4 <= lowest * 5;
+    lowest >= long.as_micros() * if agree { 1 } else { u128::from(ONE_SIDED) }
+}
+
+fn scattered((pair, rtt, _): &Way<'_>, mesh: &Mesh<'_>) -> Claim {
+    let mut names = pair.each_ref().map(|id| mesh.name(id));
+    names.sort();
+    let step = Phrase::from("if this lasts, check the CPU usage of ")
+        .names(&names)
+        .text(", and then the network between them");
+    Claim::new(Verb::HAVE, "an unsteady route RTT", step)
+        .run(Command::new("nats server report cpu"))
+        .detail(Phrase::from(format!("{} ms or more between ", rtt.as_millis())).names(&names))
 }
 
 fn bad((first, longest, _): &Way<'_>, far: &[Way<'_>], mesh: &Mesh<'_>, long: Duration) -> Bad {

@@ -10,7 +10,8 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, Counter, Judged, ON_ACCOUNTS, Outcome, PER_HOUR, RowCheck, Seen, Trouble, scan,
+    Bad, Events, Frequency, Judged, ON_ACCOUNTS, Outcome, PER_HOUR, RowCheck, Seen, Trouble,
+    TroubleCounter, WINDOW, Window, scan,
 };
 use crate::logged;
 use crate::report::{Sentence, Severity, Subject};
@@ -25,7 +26,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     required: &[&[Endpoint::ACCOUNT_STATZ]],
-    thresholds: &[&NEW, &PER_HOUR],
+    thresholds: &[&NEW, &WINDOW, &PER_HOUR],
     scan: scan::<AccountSlowConsumers>().and_logs(logged::clients::slow_in_account),
     page: include_str!("accounts_002_account_slow_consumers.md"),
     ..ON_ACCOUNTS
@@ -36,10 +37,16 @@ pub(crate) static NEW: Threshold =
 
 struct AccountSlowConsumers;
 
+#[derive(Default, PartialEq)]
+struct Past {
+    servers: BTreeMap<SmolStr, TroubleCounter>,
+    /// The slow consumers of all servers together.
+    window: Window,
+}
+
 impl RowCheck for AccountSlowConsumers {
     type Table = AccountCounters;
-    /// The counter of each server.
-    type Past = BTreeMap<SmolStr, Counter>;
+    type Past = Past;
     const COLUMNS: &'static [&'static Declared] =
         &[counters::ID.declared(), counters::SLOW_CONSUMERS.declared()];
 
@@ -55,7 +62,8 @@ impl RowCheck for AccountSlowConsumers {
             let row = told.read::<AccountCounters>()?;
             let count = row.get(counters::SLOW_CONSUMERS)?;
             let start = server.start.ok_or(Reason::FieldUnseen)?;
-            match past.entry(told.server().clone()).or_default().trouble(count, start, 1, at) {
+            let counter = past.servers.entry(told.server().clone()).or_default();
+            match counter.trouble(count, start, Frequency::ONCE, at) {
                 Ok(Some(trouble)) => {
                     facts.extend(told.facts(&row, &[counters::SLOW_CONSUMERS.declared()]));
                     all = Some(all.map_or(trouble, |known| known.and(trouble)));
@@ -72,13 +80,23 @@ impl RowCheck for AccountSlowConsumers {
             let new = all.map_or(0, |all| all.count);
             at.measure(account.subject(), Reading::count("new slow consumers", new));
         }
-        let least = at.settings.count(&NEW);
-        match (all.filter(|trouble| trouble.count >= least), hidden) {
+        match (all.and_then(|all| if_frequent(all, &mut past.window, at)), hidden) {
             (Some(trouble), _) => trouble.count_in(bad(trouble, &servers).facts(facts)).into(),
             (None, Some(hidden)) => Err(hidden),
             (None, None) => account.if_all_tell(Outcome::Ok),
         }
     }
+}
+
+/// The slow consumers that reach `new`, with those of earlier epochs.
+fn if_frequent(all: Trouble, window: &mut Window, at: &Judging<'_>) -> Option<Trouble> {
+    let (often, now) = (Frequency::of(&NEW, at), at.context.time);
+    if all.since_start {
+        return (all.count >= often.least).then_some(all);
+    }
+    let new = Events::between(at.context.previous.unwrap_or(now), now, all.count);
+    let count = window.look(new, often)?.events.count;
+    Some(Trouble { count, total: all.total.max(count), ..all })
 }
 
 /// `servers` are those that counted them, each with its name, its seat and its part.

@@ -7,7 +7,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
-use crate::blanks::{blank_in, has_blank};
+use crate::blanks::{BEFORE_RENAMING, blank_in, has_blank, severity_of};
 use crate::check::Check;
 use crate::kit::{Bad, ClusterCheck, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
 use crate::report::{Sentence, Severity};
@@ -48,7 +48,8 @@ impl ClusterCheck for ClusterNameWhitespace {
                 }
             }
         }
-        let Some((kind, first)) = found.keys().next() else { return Ok(Outcome::Ok) };
+        let worst = found.keys().rev().max_by_key(|(_, name)| severity_of(name));
+        let Some((kind, first)) = worst else { return Ok(Outcome::Ok) };
         let quoted = Sentence::from("\"").name(first).text("\"");
         let step = Phrase::from(format!("rename {kind} "))
             .sentence(&quoted)
@@ -64,12 +65,13 @@ impl ClusterCheck for ClusterNameWhitespace {
                     .subject()
                     .text(" had"),
             );
+        let claim = if *kind == "server" { claim.then(BEFORE_RENAMING) } else { claim };
         let summary = format!(
             "{kind} name {quoted} contains {blank}; since 2.11, servers refuse to start \
              with a space in their name or cluster name"
         );
         let row = |((what, name), servers): (&(&str, SmolStr), &Vec<&SmolStr>)| json!({ "what": what, "name": name, "servers": servers });
         let names: Vec<Value> = found.iter().map(row).collect();
-        Bad::new(Severity::Warning, claim, summary).detail("names", names).facts(facts).into()
+        Bad::new(severity_of(first), claim, summary).detail("names", names).facts(facts).into()
     }
 }

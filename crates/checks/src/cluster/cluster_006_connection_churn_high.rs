@@ -11,12 +11,12 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, ClusterCheck, Ended, Judged, ON_CLUSTERS, ON_SERVER_LOAD, Outcome, Seen, cluster_of,
-    scan_clusters,
+    Bad, ClusterCheck, Ended, Events, Frequency, Judged, ON_CLUSTERS, ON_SERVER_LOAD, Outcome,
+    Seen, WINDOW, Window, cluster_of, scan_clusters,
 };
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb, millis_between};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
 use crate::words;
 
 pub(super) static CHECK: Check = Check {
@@ -26,19 +26,25 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Errors",
     required: ON_SERVER_LOAD.required,
-    thresholds: &[&NEW, &LIFETIME],
+    thresholds: &[&NEW, &WINDOW, &LIFETIME],
     scan: scan_clusters::<ConnectionChurnHigh>(),
     page: include_str!("cluster_006_connection_churn_high.md"),
     ..ON_CLUSTERS
 };
 
 static NEW: Threshold =
-    Threshold::count("new", 500, "minimum number of new connections between two snapshots");
+    Threshold::count("new", 500, "minimum number of new connections within the window");
 
 static LIFETIME: Threshold =
     Threshold::seconds("lifetime", 60, "average connection lifetime below which it is reported");
 
 struct ConnectionChurnHigh;
+
+#[derive(Default)]
+struct Past {
+    last: Option<Count>,
+    window: Window,
+}
 
 /// The servers of a cluster in one epoch.
 struct Count {
@@ -50,7 +56,7 @@ struct Count {
 }
 
 impl ClusterCheck for ConnectionChurnHigh {
-    type Past = Option<Count>;
+    type Past = Past;
     const COLUMNS: &'static [&'static Declared] = &[
         server::START.declared(),
         server::CONNECTIONS.declared(),
@@ -61,6 +67,10 @@ impl ClusterCheck for ConnectionChurnHigh {
         closed::STOP.declared(),
         closed::REASON.declared(),
         closed::PENDING.declared(),
+        closed::KIND.declared(),
+        closed::LANG.declared(),
+        closed::USER.declared(),
+        closed::PROTOCOL.declared(),
     ];
     const OR_STATSZ: bool = true;
     const SINCE_BEFORE: bool = true;
@@ -74,8 +84,8 @@ impl ClusterCheck for ConnectionChurnHigh {
             open = open.saturating_add(server.get(server::CONNECTIONS)?);
         }
         let (total, time) = (now.total, now.time);
-        let same = past.as_ref().is_none_or(|before| before.processes == now.processes);
-        let Some(before) = past.replace(now) else { return Err(Reason::FirstEpoch.into()) };
+        let same = past.last.as_ref().is_none_or(|before| before.processes == now.processes);
+        let Some(before) = past.last.replace(now) else { return Err(Reason::FirstEpoch.into()) };
         // The clients of a server that left or restarted had to connect again.
         if !same {
             return Ok(Outcome::Ok);
@@ -83,17 +93,43 @@ impl ClusterCheck for ConnectionChurnHigh {
         let ended = Ended::of_all(servers, at);
         // The collector connects for every epoch.
         let new = total.saturating_sub(before.total).saturating_sub(ended.named(COLLECTOR_NAME));
-        let lifetime_ms = lifetime_ms(open, new, millis_between(before.time, time));
+        let (events, often) = (Events::between(before.time, time, new), churn(open, at));
         if let Some(cluster) = cluster_of(servers) {
             let reading = Reading::count("new connections", new);
-            at.measure(&cluster, reading.limit("threshold", at.settings.count(&NEW)));
+            at.measure(&cluster, reading.limit("threshold", often.expected_in(events.millis())));
         }
-        let is_short = lifetime_ms < at.settings.millis(&LIFETIME);
-        if new < at.settings.count(&NEW).max(1) || !is_short {
-            return Ok(Outcome::Ok);
+        let Some(excess) = past.window.look(events, often) else { return Ok(Outcome::Ok) };
+        let bad = bad(servers, excess.events, open, &ended);
+        if are_probes(servers, before.time) {
+            bad.milder().kind("probes").into()
+        } else {
+            bad.into()
         }
-        bad(servers, (new, millis_between(before.time, time)), lifetime_ms, &ended).into()
     }
+}
+
+/// How many new connections are churn: `new`, and more than replace the open ones within `lifetime`.
+fn churn(open: u64, at: &Judging<'_>) -> Frequency {
+    let often = Frequency::of(&NEW, at);
+    let turnover = Frequency { least: open, window_ms: at.settings.millis(&LIFETIME) };
+    let replacing = turnover.expected_in(often.window_ms).saturating_add(1);
+    Frequency { least: often.least.max(replacing), ..often }
+}
+
+/// Whether nine in ten of the connections that closed after a time never sent CONNECT.
+fn are_probes(servers: &[Seen<'_, Server>], after: Timestamp) -> bool {
+    let all = servers.iter().filter_map(|server| server.closed().ok()).flat_map(|(_, all)| all);
+    let (mut clients, mut probes) = (0, 0);
+    for one in all.filter(|one| one.is_client() && one.get(closed::STOP).is_ok_and(|it| it > after))
+    {
+        // Anonymous MQTT clients have neither a name nor a language.
+        if one.sent_connect() || one.get(closed::PROTOCOL).is_ok_and(|it| it == "mqtt") {
+            clients += 1;
+        } else {
+            probes += 1;
+        }
+    }
+    probes > 9 * clients
 }
 
 /// How long a connection lasts on average, if as many end as begin.
@@ -102,12 +138,9 @@ fn lifetime_ms(open: u64, new: u64, time_ms: i64) -> i64 {
     i64::try_from(lifetime).unwrap_or(i64::MAX)
 }
 
-fn bad(
-    servers: &[Seen<'_, Server>],
-    (new, within_ms): (u64, i64),
-    lifetime_ms: i64,
-    ended: &Ended,
-) -> Bad {
+fn bad(servers: &[Seen<'_, Server>], events: Events, open: u64, ended: &Ended) -> Bad {
+    let (new, within_ms) = (events.count, events.millis());
+    let lifetime_ms = lifetime_ms(open, new, within_ms);
     let names: Vec<SmolStr> =
         ended.names().into_iter().filter(|name| name != COLLECTOR_NAME).collect();
     let step = if names.is_empty() {

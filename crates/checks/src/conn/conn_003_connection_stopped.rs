@@ -1,21 +1,25 @@
 //! `CONN_003`: a server rejected or lost client connections.
 
+use std::cell::LazyCell;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::connection::{closed, closed_page};
+use nats_hindsight_model::rows::tables::connection::{closed, closed_page, open};
 use nats_hindsight_model::rows::tables::{ClosedConnection, Server};
 use nats_hindsight_snapshot::Endpoint;
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
-use super::reasons::{Ending, ending};
+use super::probes::Probes;
+use super::reasons::{EXPIRED, Ending, Harmless, ending};
+use super::renewals::{Logins, Renewal};
 use crate::check::Check;
 use crate::kit::{
-    Bad, Client, Hidden, Judged, Measured, ON_CLIENTS, Outcome, Programs, RowCheck, Seen,
-    scan_processes,
+    Bad, Client, Events, Excess, Frequency, Hidden, Judged, Measured, ON_CLIENTS, Outcome,
+    Programs, RowCheck, Seen, Window, scan_processes,
 };
 use crate::logged;
 use crate::report::{Severity, Subject};
@@ -43,11 +47,8 @@ pub(crate) static LEAST: Threshold = Threshold::count(
     "connections closed for one reason at which it is reported; for some reasons one is enough",
 );
 
-static RECENT: Threshold = Threshold::seconds(
-    "recent",
-    600,
-    "in the first snapshot, how far back closed connections are counted",
-);
+static RECENT: Threshold =
+    Threshold::seconds("recent", 600, "time within which closed connections are counted");
 
 /// Most programs that are listed.
 const LISTED: usize = 50;
@@ -61,8 +62,25 @@ type Closed<'a> = Client<'a, ClosedConnection>;
 struct Past {
     /// The clock of the server.
     now: Option<Timestamp>,
-    /// The reason of its finding, with the number of connections since that finding began.
-    total: Option<(SmolStr, usize)>,
+    /// The connections that have not been reported yet.
+    windows: BTreeMap<Cause, Window>,
+    /// The ids of expired connections whose clients still had time to reconnect.
+    awaited: BTreeSet<u64>,
+}
+
+/// Why connections ended.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Cause {
+    reason: SmolStr,
+    harmless: Option<Harmless>,
+}
+
+/// The listed connections with one cause.
+struct Group<'a> {
+    ending: Ending,
+    all: Vec<Closed<'a>>,
+    /// When those ended that no earlier epoch has counted.
+    new: Vec<Timestamp>,
 }
 
 impl RowCheck for ConnectionStopped {
@@ -78,13 +96,22 @@ impl RowCheck for ConnectionStopped {
         closed::ACCOUNT.declared(),
         closed::NAME.declared(),
         closed::IP.declared(),
+        closed::ID.declared(),
+        closed::START.declared(),
+        closed::LANG.declared(),
+        closed::USER.declared(),
+        open::KIND.declared(),
+        open::ACCOUNT.declared(),
+        open::NAME.declared(),
+        open::IP.declared(),
+        open::START.declared(),
     ];
+    const CLIENTS: bool = true;
 
     fn judge(server: &Seen<'_, Server>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
         let (page, closed) = server.closed()?;
         let stops = closed.iter().map(|one| one.get(closed::STOP));
         let stops: Vec<Timestamp> = stops.collect::<Result<_, _>>()?;
-        let by_reason = by_reason(closed)?;
         let is_full = page.get(closed_page::ROWS)? >= page.get(closed_page::LIMIT)?;
         // Early recordings have the first connections instead of the last ones.
         if is_full && stops.first() < stops.last() {
@@ -93,18 +120,10 @@ impl RowCheck for ConnectionStopped {
         let now = page.get(closed_page::NOW)?;
         let since = past.now.replace(now).unwrap_or_else(|| first_look(now, at));
         let is_cut = is_full && stops.iter().min().is_some_and(|oldest| *oldest > since);
-        let (found, all) = found(by_reason, since, at)?;
+        let groups = past.group(server, closed, since..now)?;
+        let all: usize = groups.values().map(|group| group.new.len()).sum();
         at.measure(server.subject(), Reading::count("rejected or lost connections", all as u64));
-        let before = past.total.take();
-        past.total = found.first().map(|first| {
-            let before = before.filter(|(reason, _)| *reason == first.reason);
-            (
-                first.reason.clone(),
-                before.map_or(0, |(_, total)| total).saturating_add(first.number),
-            )
-        });
-        let total = past.total.as_ref().map_or(0, |(_, total)| *total);
-        match bad(&found, (total, is_cut), server.subject()) {
+        match bad(&past.found(groups, now, at)?, is_cut, server.subject()) {
             Some(bad) => bad.into(),
             None if is_cut => Err(Reason::ConnectionsIncomplete.into()),
             None => Ok(Outcome::Ok),
@@ -122,7 +141,7 @@ fn explained(claim: Claim, server: &Subject, first: &Found) -> Claim {
         "Maximum Account Connections Exceeded" => {
             claim.explained_by_any("ACCOUNTS_001", accounts())
         }
-        "Authentication Expired" => claim.explained_by_any("HINT_014", accounts()),
+        EXPIRED => claim.explained_by_any("HINT_014", accounts()),
         _ => claim,
     }
 }
@@ -135,62 +154,119 @@ fn first_look(now: Timestamp, out: &Judging<'_>) -> Timestamp {
     now.checked_sub(SignedDuration::from_millis(since_ms)).unwrap_or(Timestamp::MIN)
 }
 
-/// The clients by the reason for which they ended, and behind them the leaf connections that the server refused.
-/// Those that it lost are `HINT_013`.
-fn by_reason(all: Vec<Closed<'_>>) -> Result<BTreeMap<SmolStr, Vec<Closed<'_>>>, Hidden> {
-    let is_refused_leaf = |one: &Closed<'_>| {
-        let ending = one.row.text(closed::REASON).and_then(|reason| ending(reason));
-        one.row.text(closed::KIND).is_some_and(|kind| kind == "Leafnode")
-            && ending.is_some_and(|ending| ending.is_of_leafs)
-    };
-    let (clients, others): (Vec<_>, Vec<_>) = all.into_iter().partition(Client::is_client);
-    let mut by_reason: BTreeMap<SmolStr, Vec<Closed<'_>>> = BTreeMap::new();
-    for one in clients.into_iter().chain(others.into_iter().filter(is_refused_leaf)) {
-        by_reason.entry(one.get(closed::REASON)?).or_default().push(one);
-    }
-    Ok(by_reason)
+/// What the end of a client connection says, or that of a leaf connection that the server refused. Those that it
+/// lost are `HINT_013`.
+fn ending_of(one: &Closed<'_>) -> Option<Ending> {
+    let is_leaf = one.row.text(closed::KIND).is_some_and(|kind| kind == "Leafnode");
+    ending(one.reason()).filter(|ending| one.is_client() || (is_leaf && ending.is_of_leafs))
 }
 
-/// Connections that ended for one reason since the epoch before.
+/// Connections that ended for one reason often enough.
 struct Found {
     reason: SmolStr,
+    harmless: Option<Harmless>,
     ending: Ending,
-    number: usize,
+    number: u64,
+    /// The same since the finding began.
+    total: u64,
     programs: Programs<Timestamp>,
 }
 
-/// What is worth a finding, the worst first, and how many connections ended badly, below the threshold too.
-fn found(
-    by_reason: BTreeMap<SmolStr, Vec<Closed<'_>>>,
-    since: Timestamp,
-    at: &Judging<'_>,
-) -> Result<(Vec<Found>, usize), Hidden> {
-    let least = usize::try_from(at.settings.count(&LEAST)).unwrap_or(usize::MAX);
-    let (mut found, mut in_all) = (Vec::new(), 0);
-    for (reason, all) in by_reason {
-        let Some(ending) = ending(&reason) else { continue };
-        let new =
-            Measured::of(all, |one| Ok(Some(one.get(closed::STOP)?).filter(|at| *at > since)))?;
-        let number = new.values().count();
-        in_all += number;
-        if number >= if ending.one_is_enough { 1 } else { ending.enough.unwrap_or(least).max(1) } {
-            let programs = new.programs(|_| true, ("reason", closed::REASON.declared()));
-            found.push(Found { reason, ending, number, programs: programs.most_first() });
+impl Past {
+    /// Sorts the connections that ended badly by their cause. `time` is that since the previous list.
+    fn group<'a>(
+        &mut self,
+        server: &Seen<'_, Server>,
+        closed: Vec<Closed<'a>>,
+        time: Range<Timestamp>,
+    ) -> Result<BTreeMap<Cause, Group<'a>>, Hidden> {
+        let (probes, logins) = (Probes::among(&closed), LazyCell::new(|| Logins::around(server)));
+        let (awaited, mut groups) = (std::mem::take(&mut self.awaited), BTreeMap::new());
+        for one in closed {
+            let reason = one.get(closed::REASON)?;
+            let Some(ending) = ending_of(&one) else { continue };
+            let (id, stop) = (one.get(closed::ID)?, one.get(closed::STOP)?);
+            let is_new = stop > time.start;
+            let harmless = if reason != EXPIRED {
+                probes.includes(&one).then_some(Harmless::Probes)
+            } else if is_new || awaited.contains(&id) {
+                let renewal = logins.after(&one.row, stop, time.end);
+                if renewal == Renewal::Awaited {
+                    self.awaited.insert(id);
+                }
+                match renewal {
+                    Renewal::Failed => None,
+                    Renewal::Reconnected => Some(Harmless::Reconnected),
+                    Renewal::Awaited | Renewal::Unseen => Some(Harmless::Expired),
+                }
+            } else {
+                continue;
+            };
+            let empty =
+                Group { ending: ending.excused(harmless), all: Vec::new(), new: Vec::new() };
+            let group = groups.entry(Cause { reason, harmless }).or_insert(empty);
+            if is_new || (harmless.is_none() && awaited.contains(&id)) {
+                group.new.push(stop);
+            }
+            group.all.push(one);
         }
+        Ok(groups)
     }
-    found.sort_by_key(|found| Reverse((found.ending.severity, found.number)));
-    Ok((found, in_all))
+
+    /// What is worth a finding, the worst first.
+    fn found(
+        &mut self,
+        groups: BTreeMap<Cause, Group<'_>>,
+        now: Timestamp,
+        at: &Judging<'_>,
+    ) -> Result<Vec<Found>, Hidden> {
+        for (cause, window) in &mut self.windows {
+            if !groups.contains_key(cause) {
+                window.close();
+            }
+        }
+        let mut found = Vec::new();
+        for (cause, Group { ending, all, mut new }) in groups {
+            let (window, often) =
+                (self.windows.entry(cause.clone()).or_default(), frequency(ending, at));
+            new.sort_unstable();
+            for stop in new {
+                window.add(Events::between(stop, stop, 1), often);
+            }
+            let Some(Excess { events, total }) = window.judge(now, often) else { continue };
+            let counted = Measured::of(all, |one| {
+                Ok(Some(one.get(closed::STOP)?).filter(|stop| *stop >= events.from))
+            })?;
+            let programs =
+                counted.programs(|_| true, ("reason", closed::REASON.declared())).most_first();
+            let Cause { reason, harmless } = cause;
+            found.push(Found { reason, harmless, ending, number: events.count, total, programs });
+        }
+        found.sort_by_key(|found| Reverse((found.ending.severity, found.number)));
+        Ok(found)
+    }
 }
 
-/// `total` counts the connections since the finding began; there may be more if the list is cut.
-fn claim(first: &Found, (total, is_cut): (usize, bool)) -> Claim {
+fn frequency(ending: Ending, at: &Judging<'_>) -> Frequency {
+    if ending.one_is_enough {
+        return Frequency::ONCE;
+    }
+    let usual =
+        Frequency { least: at.settings.count(&LEAST), window_ms: at.settings.millis(&RECENT) };
+    ending.per_minute.map_or(usual, |least| Frequency { least, window_ms: 60_000 })
+}
+
+/// There may be more connections than were counted if the list is cut.
+fn claim(first: &Found, is_cut: bool) -> Claim {
     let ((did, one), ending) = (first.ending.did, first.ending);
     let (many, at_least) = (format!("{one}s"), if is_cut { "at least " } else { "" });
-    let what = format!("{at_least}{}", words::quantity(total as u64, one, &many));
+    let what = format!("{at_least}{}", words::quantity(first.total, one, &many));
     let claim = Claim::new(Verb::event(did), what, ending.step(&first.programs.distinct_names()))
         .run(Command::new("nats server report connections --host={server} --state=closed"))
         .together(many)
-        .detail(Phrase::default().name(&first.reason));
+        .detail(
+            Phrase::default().name(&first.reason).text(first.harmless.map_or("", Harmless::remark)),
+        );
     match ending.logged {
         Some(text) => {
             let log =
@@ -201,20 +277,26 @@ fn claim(first: &Found, (total, is_cut): (usize, bool)) -> Claim {
     }
 }
 
-fn bad(found: &[Found], (total, is_cut): (usize, bool), server: &Subject) -> Option<Bad> {
+fn bad(found: &[Found], is_cut: bool, server: &Subject) -> Option<Bad> {
     let first = found.first()?;
-    let claim = claim(first, (total, is_cut));
+    let claim = claim(first, is_cut);
     let each = found.iter().map(|one| {
-        format!("{} with {}", words::count(one.number, "connection", "connections"), one.reason)
+        format!("{} with {}", words::quantity(one.number, "connection", "connections"), one.reason)
     });
     let summary = format!("the server closed {}", words::first_of(&each.collect::<Vec<_>>(), 4));
     let rows = found.iter().flat_map(|one| one.programs.rows("reason", |_| json!(one.reason)));
-    let reasons = found.iter().map(|one| (one.reason.as_str(), one.number));
+    let mut reasons: BTreeMap<&str, u64> = BTreeMap::new();
+    for one in found {
+        *reasons.entry(&one.reason).or_default() += one.number;
+    }
     let bad = Bad::new(first.ending.severity, explained(claim, server, first), summary)
         .key("reason", &first.reason)
-        .detail("reasons", reasons.collect::<Value>())
+        .detail("reasons", json!(reasons))
         .detail("at_least", is_cut)
         .detail("clients", rows.take(LISTED).collect::<Value>())
         .facts(found.iter().flat_map(|one| one.programs.facts()).take(LISTED));
-    Some(bad)
+    Some(match first.harmless {
+        Some(harmless) => bad.detail("harmless", harmless.word()),
+        None => bad,
+    })
 }

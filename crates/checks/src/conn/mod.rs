@@ -3,7 +3,9 @@
 mod conn_001_high_client_rtt;
 mod conn_002_client_pending_pressure;
 pub(crate) mod conn_003_connection_stopped;
+mod probes;
 pub(crate) mod reasons;
+mod renewals;
 
 use crate::check::Check;
 

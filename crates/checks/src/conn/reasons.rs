@@ -3,13 +3,44 @@
 use crate::report::Severity;
 use crate::verdict::Phrase;
 
+pub(super) const EXPIRED: &str = "Authentication Expired";
+
+/// Why connections that ended for a reason need no action.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Harmless {
+    Probes,
+    Reconnected,
+    /// Their logins expired, and nothing shows that they are locked out.
+    Expired,
+}
+
+impl Harmless {
+    /// The word in the details.
+    pub(crate) const fn word(self) -> &'static str {
+        match self {
+            Self::Probes => "probes",
+            Self::Reconnected => "reconnected",
+            Self::Expired => "expired",
+        }
+    }
+
+    /// What follows the reason in a finding.
+    pub(crate) const fn remark(self) -> &'static str {
+        match self {
+            Self::Probes => ", probably health checks",
+            Self::Reconnected => ", followed by a new login",
+            Self::Expired => "",
+        }
+    }
+}
+
 /// What a reason says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Ending {
     /// Whether one connection is worth a finding. Of the others a few are everyday life.
     pub(crate) one_is_enough: bool,
-    /// How many are, if that is not the threshold of the check.
-    pub(crate) enough: Option<usize>,
+    /// How many within a minute are, if that is not the threshold of the check.
+    pub(crate) per_minute: Option<u64>,
     /// What the server did, in the simple past, and to what: `rejected`, `login`.
     pub(crate) did: (&'static str, &'static str),
     /// What the server logs for it without debug logging.
@@ -27,6 +58,25 @@ impl Ending {
         Phrase::from(self.step[0]).names(clients).text(self.step[1])
     }
 
+    /// The same for connections that need no action.
+    pub(crate) const fn excused(self, harmless: Option<Harmless>) -> Self {
+        let (did, step) = match harmless {
+            None => return self,
+            Some(Harmless::Probes) => (
+                ("closed", "connection"),
+                [
+                    "check that ",
+                    " is a health check or a scanner, and not a client that cannot connect",
+                ],
+            ),
+            Some(Harmless::Reconnected) => {
+                (self.did, ["if the reconnects disturb ", ", issue logins that last longer"])
+            }
+            Some(Harmless::Expired) => (self.did, ["check that ", " logged in again"]),
+        };
+        Self { severity: Severity::Info, did, step, ..self }
+    }
+
     const fn logging(self, text: &'static str) -> Self {
         Self { logged: Some(text), ..self }
     }
@@ -35,7 +85,7 @@ impl Ending {
 /// The network broke, or the client was killed.
 const LOST: Ending = Ending {
     one_is_enough: false,
-    enough: None,
+    per_minute: None,
     did: ("lost", "client connection"),
     logged: None,
     is_of_leafs: false,
@@ -85,8 +135,9 @@ pub(crate) fn ending(reason: &str) -> Option<Ending> {
             ["check the TLS certificates of ", " and of the server, and the CAs that both trust"],
         )
         .logging("TLS handshake error"),
-        "Authentication Expired" | "Credentials Revoked" => {
-            disconnected("issue new credentials for ", "")
+        EXPIRED => disconnected("issue new credentials for ", ""),
+        "Credentials Revoked" => {
+            disconnected("if the revocation was not meant to lock out ", ", issue new credentials")
         }
         "Proxy Required" => refused_once("connect ", " through the proxy"),
         "Proxy Not Trusted" => {
@@ -105,7 +156,7 @@ pub(crate) fn ending(reason: &str) -> Option<Ending> {
         // One or two are a leaf node that came back before the hub had missed it.
         "Duplicate Remote LeafNode Connection" => Ending {
             one_is_enough: false,
-            enough: Some(3),
+            per_minute: Some(3),
             did: ("replaced", "leafnode connection"),
             ..refused_leaf(
                 "find the leaf nodes that share the name ",

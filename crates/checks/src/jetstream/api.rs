@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 use smol_str::SmolStr;
 
-use crate::kit::{Bad, Counter, Hidden, Seen};
+use crate::kit::{Bad, Counter, Events, Hidden, Seen};
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Judging, Reading, Reason, millis_between};
 
@@ -54,6 +54,8 @@ pub(super) struct Requests {
     pub(super) errors: u64,
     /// Requests per second.
     pub(super) rate: u64,
+    /// The longest time since a server was last heard.
+    millis: i64,
 }
 
 impl Requests {
@@ -78,10 +80,24 @@ impl Requests {
             compared = true;
             all.total = all.total.saturating_add(total);
             all.errors = all.errors.saturating_add(errors);
+            all.millis = all.millis.max(ms);
             let ms = u64::try_from(ms).unwrap_or(0).max(1);
             all.rate = all.rate.saturating_add(total.saturating_mul(1000) / ms);
         }
         if found && !compared { Err(Reason::FirstEpoch.into()) } else { Ok(found.then_some(all)) }
+    }
+
+    /// Some of them as the events of their time.
+    pub(super) fn events(self, count: u64, at: &Judging<'_>) -> Events {
+        let now = at.context.time;
+        let from = now.checked_sub(SignedDuration::from_millis(self.millis)).unwrap_or(now);
+        Events::between(from, now, count)
+    }
+
+    /// Those of a time that may span several epochs.
+    pub(super) fn within(millis: i64, total: u64, errors: u64) -> Self {
+        let rate = total.saturating_mul(1000) / millis.unsigned_abs().max(1);
+        Self { total, errors, rate, millis }
     }
 
     /// The finding about them. Without a leader of the meta group, requests wait and fail.

@@ -5,11 +5,13 @@ use nats_hindsight_model::rows::tables::Server;
 
 use crate::check::Check;
 use crate::jetstream::api::{self, Before, Requests};
-use crate::kit::{ClusterCheck, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
+use crate::kit::{
+    ClusterCheck, Frequency, Judged, ON_CLUSTERS, Outcome, Seen, Window, scan_clusters,
+};
 use crate::report::{Severity, Unit};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Reading, Verb};
-use crate::words::number;
+use crate::words::{duration_ms, number};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_004",
@@ -17,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     title: "the JetStream API request rate is high",
     severity: Severity::Warning,
     category: "Performance",
-    thresholds: &[&RATE, &MIN_REQUESTS],
+    thresholds: &[&RATE, &MIN_REQUESTS, &BURST],
     scan: scan_clusters::<RequestRateHigh>(),
     page: include_str!("jetstream_004_js_api_request_rate_high.md"),
     ..ON_CLUSTERS
@@ -29,31 +31,38 @@ static RATE: Threshold = Threshold::per_second(
     "JetStream API requests per second at which a cluster is reported",
 );
 
-static MIN_REQUESTS: Threshold = Threshold::count(
-    "min_requests",
-    1000,
-    "fewest requests between two snapshots that are reported",
-);
+static MIN_REQUESTS: Threshold =
+    Threshold::count("min_requests", 1000, "fewest requests at that rate that are reported");
+
+static BURST: Threshold =
+    Threshold::seconds("burst", 60, "fewer requests than the rate gives in this time are info");
 
 struct RequestRateHigh;
 
+#[derive(Default)]
+struct Past {
+    before: Before,
+    window: Window,
+}
+
 impl ClusterCheck for RequestRateHigh {
-    type Past = Before;
+    type Past = Past;
     const COLUMNS: &'static [&'static Declared] = api::COLUMNS;
     const SINCE_BEFORE: bool = true;
 
-    fn judge(servers: &[Seen<'_, Server>], before: &mut Before, at: &Judging<'_>) -> Judged {
-        let Some(requests) = Requests::since(before, servers)? else {
+    fn judge(servers: &[Seen<'_, Server>], past: &mut Past, at: &Judging<'_>) -> Judged {
+        let Some(requests) = Requests::since(&mut past.before, servers)? else {
             return Ok(Outcome::NotApplicable);
         };
-        let Requests { total, rate, .. } = requests;
         let most = at.settings.count(&RATE);
-        let reading = Reading::new("JetStream API requests", Unit::PerSecond, rate as f64);
+        let reading = Reading::new("JetStream API requests", Unit::PerSecond, requests.rate as f64);
         api::measure(servers, reading.limit("threshold", most), at);
-        if rate < most || total < at.settings.count(&MIN_REQUESTS) {
-            return Ok(Outcome::Ok);
-        }
-        let (rate, most) = (number(rate), number(most));
+        let new = requests.events(requests.total, at).beside(requests.errors);
+        let Some(excess) = past.window.look(new, frequency(at)) else { return Ok(Outcome::Ok) };
+        let events = excess.events;
+        let requests = Requests::within(events.millis(), events.count, events.beside);
+        let is_burst = excess.total < most.saturating_mul(at.settings.count(&BURST)) / 1000;
+        let (rate, most) = (number(requests.rate), number(most));
         let step = "find the account whose api.total grows fastest";
         let claim = Claim::new(Verb::HAVE, "a high JetStream API request rate", step)
             .run(Command::new(api::BY_ACCOUNT))
@@ -62,9 +71,18 @@ impl ClusterCheck for RequestRateHigh {
             .detail(format!("{rate} requests per second (threshold {most})"))
             .afterwards("to find the cause, check which applications started or reconnected");
         let summary = format!(
-            "the servers handled {} JetStream API requests since the previous snapshot, {rate} per second (threshold {most})",
-            number(total)
+            "the servers handled {} JetStream API requests in {}, {rate} per second (threshold {most})",
+            number(requests.total),
+            duration_ms(events.millis())
         );
-        requests.bad(claim, summary, servers).into()
+        let bad = requests.bad(claim, summary, servers);
+        if is_burst { bad.milder().into() } else { bad.into() }
     }
+}
+
+/// `min_requests` within the time that they take at `rate`. One request alone has no rate.
+fn frequency(at: &Judging<'_>) -> Frequency {
+    let least = at.settings.count(&MIN_REQUESTS).max(2);
+    let window_ms = least.saturating_mul(1000) / at.settings.count(&RATE).max(1);
+    Frequency { least, window_ms: i64::try_from(window_ms).unwrap_or(i64::MAX) }
 }

@@ -4,7 +4,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS, scan,
+};
 use crate::logged;
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -16,6 +18,7 @@ pub(super) static CHECK: Check = Check {
     title: "JetStream memory storage is full or nearly full",
     severity: Severity::Critical,
     category: "Saturation",
+    enriching: WITH_STREAMS,
     thresholds: &[&CRITICAL],
     scan: scan::<JsMemoryCritical>().and_logs(logged::storage::memory_full),
     page: include_str!("jetstream_007_js_memory_critical.md"),
@@ -41,15 +44,20 @@ impl RowCheck for JsMemoryCritical {
         let level = Level::of_jetstream(server, server::JS_MEMORY, server::JS_MAX_MEMORY)?;
         let storage = (|used| Reading::bytes("memory storage", used), "max_memory_store");
         level.measured(server.subject(), storage, at).judge(&CRITICAL, open, at, |level| {
-            // A restart, which a higher limit needs, would empty the R1 memory streams of the server.
-            let step = Phrase::from("find the largest memory streams on ").subject().text(". Limiting or purging them deletes messages");
+            let step = Phrase::from("find the largest memory streams on ")
+                .subject()
+                .text(". Limiting or purging them deletes messages");
             let state = if level.percent() < 100 { "nearly out" } else { "out" };
-            let used = format!("{} % of max_memory_store ({})", level.percent(), level.of_limit("bytes"));
+            let used =
+                format!("{} % of max_memory_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, format!("{state} of JetStream memory storage"), step)
                 .run(Command::new("nats server report jetstream --host={server}"))
-                .then("if the machine has free memory, raise max_memory_store. This needs a restart, which empties R1 memory streams")
+                .then(server.raise_limit(Storage::Memory))
                 .detail(used.as_str())
-                .afterwards(Phrase::from("to find the cause, check which memory streams grew on ").subject());
+                .afterwards(
+                    Phrase::from("to find the cause, check which memory streams grew on ")
+                        .subject(),
+                );
             Bad::new(Severity::Critical, claim, format!("memory streams use {used}"))
         })
     }

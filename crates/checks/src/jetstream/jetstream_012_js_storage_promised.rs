@@ -4,7 +4,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, Level, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Judged, Level, ON_SERVERS, Open, Outcome, RowCheck, Seen, Storage, WITH_STREAMS, scan,
+};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -15,6 +17,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server has little or no JetStream file storage left to reserve",
     severity: Severity::Warning,
     category: "Saturation",
+    enriching: WITH_STREAMS,
     thresholds: &[&CRITICAL],
     scan: scan::<JsStoragePromised>(),
     page: include_str!("jetstream_012_js_storage_promised.md"),
@@ -57,12 +60,16 @@ impl RowCheck for JsStoragePromised {
         let storage = (|taken| Reading::bytes(name, taken), "max_file_store");
         let level = level.measured(server.subject(), storage, at);
         let judged = level.judge(&CRITICAL, open, at, |level| {
-            let cure = if is_reserved { "lower max_bytes of the streams on " } else { "purge or limit the largest streams on " };
-            let step = Phrase::from(cure).subject().text(", or raise max_file_store");
+            let step = if is_reserved {
+                Phrase::from("lower max_bytes of the streams on ").subject().text(". Going below their size deletes messages")
+            } else {
+                Phrase::from("find the largest streams on ").subject().text(". Limiting or purging them deletes messages")
+            };
             let left = if level.percent() < 100 { "little" } else { "no" };
             let taken = format!("{} % of max_file_store {how} ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::HAVE, format!("{left} file storage left for new streams"), step)
                 .run(Command::new("nats server report jetstream --host={server}"))
+                .then(server.raise_limit(Storage::File))
                 .detail(taken.as_str()).explained_by("OPT_COST_005", Subject::clone(server.subject()))
                 .afterwards(Phrase::from("to find the cause, check which streams were created or grew on ").subject())
                 .same_as("JETSTREAM_016");

@@ -4,7 +4,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS, scan,
+};
 use crate::logged;
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -16,6 +18,7 @@ pub(super) static CHECK: Check = Check {
     title: "JetStream file storage is full or nearly full",
     severity: Severity::Critical,
     category: "Saturation",
+    enriching: WITH_STREAMS,
     thresholds: &[&CRITICAL],
     scan: scan::<JsStorageCritical>().and_logs(logged::storage::file_full),
     page: include_str!("jetstream_016_js_storage_critical.md"),
@@ -41,14 +44,15 @@ impl RowCheck for JsStorageCritical {
         let level = Level::of_jetstream(server, server::JS_STORAGE, server::JS_MAX_STORAGE)?;
         let storage = (|used| Reading::bytes("file storage", used), "max_file_store");
         level.measured(server.subject(), storage, at).judge(&CRITICAL, open, at, |level| {
-            let step = Phrase::from("raise max_file_store on ")
+            let step = Phrase::from("find the largest streams on ")
                 .subject()
-                .text(" and restart it, or limit its largest streams, which deletes messages");
+                .text(". Limiting or purging them deletes messages");
             let state = if level.percent() < 100 { "nearly out" } else { "out" };
             let used =
                 format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, format!("{state} of JetStream file storage"), step)
                 .run(Command::new("nats server report jetstream --host={server}"))
+                .then(server.raise_limit(Storage::File))
                 .detail(used.as_str())
                 .afterwards(
                     Phrase::from("to find the cause, check which streams grew on ").subject(),

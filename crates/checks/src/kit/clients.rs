@@ -78,6 +78,18 @@ impl Client<'_, ClosedConnection> {
     pub(crate) fn is_client(&self) -> bool {
         is_client(&self.row)
     }
+
+    /// Why it was closed.
+    pub(crate) fn reason(&self) -> &str {
+        self.row.text(closed::REASON).map_or("", SmolStr::as_str)
+    }
+
+    /// Whether it shows anything of a CONNECT, which health checks and port scanners never send. The check declares
+    /// `closed::LANG` and `closed::USER`.
+    pub(crate) fn sent_connect(&self) -> bool {
+        let has = |column| self.row.text(column).is_some_and(|text| !text.is_empty());
+        has(closed::LANG) || has(closed::NAME) || has(closed::USER)
+    }
 }
 
 fn is_client<C: Connections>(row: &Row<'_, C>) -> bool {

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 
-use super::{Bad, Hidden};
+use super::{Bad, Events, Frequency, Hidden, Window};
 use crate::settings::Threshold;
 use crate::verdict::{Judging, Reason, millis_between};
 use crate::words::quantity;
@@ -20,8 +20,15 @@ pub(crate) const HOUR_MS: i64 = 3_600_000;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Counter {
     last: Option<(u64, Timestamp)>,
-    /// The trouble since the last epoch without any.
-    in_a_row: u64,
+}
+
+/// A counter of something that should not happen.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct TroubleCounter {
+    pub(crate) counter: Counter,
+    /// The last epoch that had it.
+    seen: Option<Timestamp>,
+    window: Window,
 }
 
 /// How often something happened that should not.
@@ -46,22 +53,28 @@ impl Counter {
             Some(_) => Ok(count),
         }
     }
+}
 
-    /// The same of a counter of trouble: `None` if less than `least` is new. In the first epoch an old
+impl TroubleCounter {
+    /// What is new, if that is frequent enough. In the first epoch an old
     /// process that counted much is in trouble as well.
     pub(crate) fn trouble(
         &mut self,
         count: u64,
         process_start: Timestamp,
-        least: u64,
+        frequency: Frequency,
         at: &Judging<'_>,
     ) -> Result<Option<Trouble>, Hidden> {
-        let least = least.max(1);
-        match self.growth(count, process_start) {
-            Ok(count) => {
-                self.in_a_row = if count < least { 0 } else { self.in_a_row.saturating_add(count) };
-                let trouble = Trouble { count, total: self.in_a_row, since_start: false };
-                Ok((count >= least).then_some(trouble))
+        let (least, now) = (frequency.least.max(1), at.context.time);
+        let before = self.seen.replace(now).unwrap_or(now);
+        match self.counter.growth(count, process_start) {
+            Ok(new) => {
+                let excess = self.window.look(Events::between(before, now, new), frequency);
+                Ok(excess.map(|it| Trouble {
+                    count: it.events.count,
+                    total: it.total,
+                    since_start: false,
+                }))
             }
             // So few are not enough, whenever they happened.
             Err(_) if count < least => Ok(None),

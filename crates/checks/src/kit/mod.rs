@@ -10,6 +10,8 @@
 //! | `jetstream_account`, `account_counters` | accounts with JetStream and their streams; what servers count per account |
 //! | `raft` | the Raft groups of streams, consumers and the meta group |
 //! | `folds` | a long time in a few numbers: still, always, share and rising |
+//! | `window` | counts within a span of time, however often the system is recorded |
+//! | `storage` | the JetStream storage limits of a server |
 //! | `cluster`, `routes` | the servers of a cluster together, and the routes between them |
 //! | `clients`, `account_clients`, `user` | the open connections of a server, of an account and of a user |
 //! | `ended` | closed connections, and why they ended |
@@ -51,10 +53,12 @@ mod raft;
 mod routes;
 mod rows;
 mod server;
+mod storage;
 mod stream;
 #[cfg(test)]
 mod tests;
 mod user;
+mod window;
 
 use nats_hindsight_model::rows::Declared;
 
@@ -62,14 +66,14 @@ pub(crate) use account::{ON_ACCOUNTS, details as account_details, names as accou
 pub(crate) use account_clients::AccountClients;
 pub(crate) use account_counters::{Counted, ON_ACCOUNT_TRAFFIC};
 pub(crate) use attendance::YOUNG;
-pub(crate) use clients::{Client, ClientLists};
+pub(crate) use clients::{Client, ClientLists, Connections};
 pub(crate) use cluster::{
     ClusterCheck, ON_CLUSTERS, all_answered, cluster_of, judge_clusters, scan_clusters,
 };
 pub(crate) use consumer::{
     ON_CONSUMERS, SECOND_LOOK, consumer_clock, idle_ms, is_idle, unprocessed,
 };
-pub(crate) use counter::{Counter, HOUR_MS, PER_HOUR, Trouble};
+pub(crate) use counter::{Counter, HOUR_MS, PER_HOUR, Trouble, TroubleCounter};
 pub(crate) use ended::Ended;
 pub(crate) use entries::{Entity, Entries, Seen, ToldRow};
 pub(crate) use expiry::{CRITICAL_WITHIN, EXPIRING_WITHIN, URGENT_WITHIN, urgency, valid_until};
@@ -95,8 +99,10 @@ pub(crate) use raft::ON_RAFT_GROUPS;
 pub(crate) use routes::{Mesh, ON_ROUTES, Pair, RouteCheck, scan_routes};
 pub(crate) use rows::{scan, scan_both};
 pub(crate) use server::{ON_CLIENTS, ON_HEALTH, ON_SERVER_LOAD, ON_SERVER_STREAMS, ON_SERVERS};
+pub(crate) use storage::{Storage, WITH_STREAMS};
 pub(crate) use stream::{ON_STREAMS, is_store, member_count, stored_bytes};
 pub(crate) use user::{Joined as Users, Login, ON_USERS, USER_COLUMNS, UserCheck, scan_users};
+pub(crate) use window::{Events, Excess, Frequency, WINDOW, Window};
 
 use crate::report::Subject;
 use crate::verdict::Judging;

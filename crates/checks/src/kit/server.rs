@@ -166,6 +166,14 @@ impl<'a> Seen<'a, Server> {
     pub(crate) fn replicas(
         &self,
     ) -> Result<impl Iterator<Item = (&'a ToldRow, Row<'a, Stream>)> + use<'a>, Hidden> {
+        let accounts = self.jetstream_accounts()?;
+        Ok(accounts.flat_map(|(told, account)| account.below().map(move |row| (told, row))))
+    }
+
+    /// The accounts of these replicas.
+    pub(crate) fn jetstream_accounts(
+        &self,
+    ) -> Result<impl Iterator<Item = (&'a ToldRow, Row<'a, Account>)> + use<'a>, Hidden> {
         let process = self.context();
         if let (true, Some(reason)) = (self.has_jetstream()?, process.unlisted) {
             return Err(reason.into());
@@ -174,10 +182,7 @@ impl<'a> Seen<'a, Server> {
             .jetstream
             .iter()
             .filter_map(|told| Some((told, told.read::<JetStream>().ok()?)));
-        Ok(pages.flat_map(|(told, page)| {
-            let streams = page.below::<Account>().flat_map(|account| account.below::<Stream>());
-            streams.map(move |row| (told, row))
-        }))
+        Ok(pages.flat_map(|(told, page)| page.below().map(move |row| (told, row))))
     }
 
     /// Its routes, and the reply that lists them.

@@ -33,7 +33,7 @@ pub(super) static CHECK: Check = Check {
     subject: "leaf node",
     required: &[&[Endpoint::LEAFZ]],
     enriching: SERVER_ENDPOINTS,
-    thresholds: &[&LONG_GONE, &ROAMING, &YOUNG],
+    thresholds: &[&LONG_GONE, &ROAMING, &ROAMING_WITHIN, &YOUNG],
     scan: Scan::follow::<LeafLost>().and_logs(logged::links::leaf_nodes),
     page: include_str!("hint_013_leaf_lost.md"),
 };
@@ -44,10 +44,16 @@ static LONG_GONE: Threshold = Threshold::seconds(
     "a leaf node that has been disconnected for longer is reported as info",
 );
 
-static ROAMING: Threshold = Threshold::count(
+pub(crate) static ROAMING: Threshold = Threshold::count(
     "roaming",
     5,
     "a leaf node that disconnected more often than this is reported as info",
+);
+
+pub(crate) static ROAMING_WITHIN: Threshold = Threshold::seconds(
+    "roaming_within",
+    7 * 86_400,
+    "time within which these disconnects are counted",
 );
 
 /// Milliseconds after which a leaf node that does not come back is forgotten.
@@ -85,6 +91,8 @@ struct Known {
     is_away: bool,
     /// How often it went away.
     times: u64,
+    /// When it did so within `roaming_within`.
+    departures: Vec<Timestamp>,
     /// Its own seat, if it answered.
     seat: Option<Subject>,
 }
@@ -156,7 +164,12 @@ impl Follow for LeafLost {
                 out.ended(subject, "the leaf node has been disconnected for 30 days");
                 return false;
             }
-            one.times += u64::from(!one.is_away);
+            if !one.is_away {
+                let (now, within) = (out.context.time, out.settings.millis(&ROAMING_WITHIN));
+                one.departures.retain(|then| millis_between(*then, now) <= within);
+                one.departures.push(now);
+                one.times += 1;
+            }
             one.is_away = true;
             out.finding(subject, draft(name, one, leafs, out));
             true
@@ -182,9 +195,9 @@ fn remember(
     let before = known.remove(name);
     let own = leafs.hubs.iter().find(|hub| hub.name == *name).map(|hub| hub.subject.clone());
     let seat = own.or_else(|| before.as_ref()?.seat.clone());
-    let times = before.map_or(0, |before| before.times);
+    let (times, departures) = before.map(|it| (it.times, it.departures)).unwrap_or_default();
     let hub = (hub.cluster.clone(), hub.name.clone());
-    known.insert(name.clone(), Known { hub, seen: now, is_away: false, times, seat });
+    known.insert(name.clone(), Known { hub, seen: now, is_away: false, times, departures, seat });
 }
 
 /// The servers that a leaf node may be connected to: those of the same cluster.
@@ -207,7 +220,7 @@ fn hidden(one: &Known, leafs: &Leafs) -> Option<(Reason, Vec<Subject>)> {
 fn draft(name: &str, one: &Known, leafs: &Leafs, out: &Judging<'_>) -> FindingDraft {
     let away_ms = millis_between(one.seen, out.context.time);
     let young = out.settings.millis(&YOUNG);
-    let kind = if one.times > out.settings.count(&ROAMING) {
+    let kind = if one.departures.len() as u64 > out.settings.count(&ROAMING) {
         "roaming"
     } else if away_ms > out.settings.millis(&LONG_GONE) {
         "long_gone"

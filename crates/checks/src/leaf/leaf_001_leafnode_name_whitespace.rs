@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Leaf;
 use nats_hindsight_model::rows::tables::link::leaf;
 
+use crate::blanks::{BEFORE_RENAMING, severity_of};
 use crate::check::Check;
 use crate::kit::{Bad, Judged, ON_LEAFS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
@@ -39,9 +40,10 @@ impl RowCheck for LeafnodeNameWhitespace {
         let cause = Phrase::from("to find the cause, check how server_name was set on ").subject();
         let claim = Claim::new(Verb::HAVE, "whitespace in its server_name", step)
             .run(Command::new("nats server report leafnodes"))
+            .then(BEFORE_RENAMING)
             .afterwards(cause);
         let summary = "the server_name contains whitespace, and nats-server 2.11 and later refuse to \
                        start with a space in it";
-        Bad::new(Severity::Warning, claim, summary).columns(vec![leaf::NAME.declared()]).into()
+        Bad::new(severity_of(&name), claim, summary).columns(vec![leaf::NAME.declared()]).into()
     }
 }

@@ -1,6 +1,6 @@
 //! Checks about leaf nodes, as the servers that accepted them see them.
 
-mod hint_013_leaf_lost;
+pub(crate) mod hint_013_leaf_lost;
 mod leaf_001_leafnode_name_whitespace;
 mod leaf_002_high_leaf_rtt;
 mod leaf_003_leafnode_subscription_count_high;

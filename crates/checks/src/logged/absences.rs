@@ -7,7 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use nats_hindsight_model::logs::{Burst, Kind, Link, SECOND, Scene, Server};
 
 use super::ends::{self, End, How};
-use super::kit::{AWAY, MINUTE, first, is_leaving, peer_of, quotes, reconnected, seen_until};
+use super::kit::{
+    AWAY, MINUTE, first, is_leaving, peer_of, quotes, reconnected, seen_until, waited_at_start,
+};
 use super::peers::Peers;
 use super::restarts::find_cause;
 use crate::report::{Severity, Subject};
@@ -31,6 +33,8 @@ struct Absence<'a> {
     until: Option<i64>,
     is_long: bool,
     is_stale: bool,
+    /// Whether it merely started after the servers that missed it.
+    is_late: bool,
     quotes: Vec<Quote>,
 }
 
@@ -92,6 +96,7 @@ fn unreachable<'a>(scene: &'a Scene, peers: &Peers<'a>) -> Vec<Absence<'a>> {
             is_long: burst.duration().max(burst.most.min(3600).cast_signed() * SECOND - SECOND)
                 >= AWAY,
             is_stale: false,
+            is_late: waited_at_start(witness, burst, back),
             quotes: closing.into_iter().chain(quotes("no route", witness, burst)).collect(),
         }
     };
@@ -118,6 +123,7 @@ fn stale<'a>(scene: &'a Scene, peers: &Peers<'a>) -> Vec<Absence<'a>> {
             until: back.map(|back| back.first.time),
             is_long: true,
             is_stale: true,
+            is_late: false,
             quotes: vec![first("stale route", witness, burst)],
         });
     }
@@ -168,6 +174,7 @@ impl<'a> Absence<'a> {
             until,
             is_long,
             is_stale: false,
+            is_late: false,
             quotes,
         })
     }
@@ -196,6 +203,7 @@ impl<'a> Absence<'a> {
         self.seen = self.seen.max(next.seen);
         (self.is_long, self.is_stale) =
             (self.is_long || next.is_long, self.is_stale || next.is_stale);
+        self.is_late &= next.is_late;
         self.witnesses.append(&mut next.witnesses);
         self.quotes.append(&mut next.quotes);
         true
@@ -219,7 +227,8 @@ impl<'a> Absence<'a> {
             end.is_some_and(|end| end.how.is_ordered()) || self.witnesses.iter().any(farewells);
         let kind =
             if end.is_none() && (self.is_stale || is_running) { "unresponsive" } else { "lost" };
-        let severity = if is_ordered { Severity::Info } else { Severity::Warning };
+        let is_late = self.is_late && end.is_none() && !is_running;
+        let severity = if is_ordered || is_late { Severity::Info } else { Severity::Warning };
         let claim = self.claim(end, &witnesses, is_running).run(Command::new("nats server list"));
         let start =
             own.zip(end.and_then(|end| end.next)).map(|(own, start)| first("start", own, start));

@@ -6,7 +6,7 @@ use nats_hindsight_model::logs::{Burst, Kind, Link, Scene, Server};
 
 use super::kit::{MINUTE, at_least, error, first, happened, seat};
 use crate::conn::conn_003_connection_stopped::LEAST;
-use crate::conn::reasons::ending;
+use crate::conn::reasons::{Harmless, ending};
 use crate::report::{Sentence, Severity};
 use crate::server::{server_004_slow_consumers as slow, server_013_stalled_clients as stalls};
 use crate::subjects::account;
@@ -145,6 +145,14 @@ fn reason(burst: &Burst) -> Option<&'static str> {
     })
 }
 
+/// Whether all handshakes of a burst timed out or were not TLS. Newer servers take these for probes, and log them
+/// only with debug logging (`isClientProbeTLSHandshakeError` in client.go).
+fn is_probing(burst: &Burst) -> bool {
+    let of_probes = ["timeout", "does not look like a TLS handshake", "broken pipe", "EOF"];
+    let is_probe = |error: &&str| of_probes.iter().any(|part| error.contains(part));
+    burst.kind == Kind::ClientTls && burst.names.values().iter().all(is_probe)
+}
+
 /// `CONN_003`.
 pub(crate) fn rejected(scene: &Scene, out: &mut Hearing<'_>) {
     let kinds = [
@@ -162,6 +170,7 @@ pub(crate) fn rejected(scene: &Scene, out: &mut Hearing<'_>) {
         let Some((reason, ending)) = reason(burst).and_then(|it| Some((it, ending(it)?))) else {
             continue;
         };
+        let ending = ending.excused(is_probing(burst).then_some(Harmless::Probes));
         let ((verb, noun), who) = (ending.did, who(burst));
         let is_user = burst.kind == Kind::AuthFailed && burst.names.distinct() > 0;
         let named = if is_user {

@@ -29,7 +29,8 @@ pub(crate) fn jetstream(scene: &Scene, out: &mut Hearing<'_>) {
             let step = Phrase::from(
                 "free up disk space and check the permissions of store_dir, then restart ",
             )
-            .subject();
+            .subject()
+            .text(", which empties its R1 memory streams");
             let claim = Claim::new(Verb::HAVE, "JetStream disabled", step)
                 .detail(if burst.kind == Kind::JsDisabled { burst.class.as_str() } else { "" })
                 .afterwards(read_before(burst))
@@ -114,7 +115,7 @@ fn broken(server: &Server, bursts: &[&Burst]) -> Episode {
         let step = Phrase::from("upgrade ").subject().text(" to the version that it ran before");
         (step, "before the next downgrade, stop using the features that the older version lacks")
     } else {
-        (step, "restore what has no other replica from a backup")
+        (step, "restore what has no other replica from a backup, which lacks the newer messages")
     };
     let why = match (burst.kind, burst.names.values().first()) {
         (Kind::NotRecovered, Some(error)) => Phrase::default().name(error),
@@ -175,8 +176,13 @@ pub(crate) fn accounts(scene: &Scene, out: &mut Hearing<'_>) {
             let account = Sentence::from("account ").name(&burst.about.account);
             let account =
                 if burst.about.account.is_empty() { "an account".into() } else { account };
+            // A server that has just started may not have reached its resolver yet.
+            let (run, last) = (&server.runs[burst.run], burst.last().time);
+            let is_starting =
+                run.has_start && last < run.from + out.micros(&YOUNG) && run.to >= last + MINUTE;
             let (verb, grade) = match burst.class.as_str() {
                 "slow" => ("took long", ("slow", Severity::Info)),
+                _ if is_starting => ("failed", ("failed", Severity::Info)),
                 _ => ("failed", ("failed", Severity::Warning)),
             };
             let step = Phrase::from("check that the resolver of ")

@@ -229,3 +229,20 @@ pub(super) fn is_leaving(server: &Server, burst: &Burst) -> bool {
     let reach = if server.is_mixed { 3 * MINUTE } else { i64::MAX };
     farewells.any(|farewell| (0..reach).contains(&(burst.first.time - farewell.first.time)))
 }
+
+/// How long after a server its peers may start, as in an ordered rollout or while their images are pulled.
+const STAGGERED: i64 = 5 * MINUTE;
+
+/// Whether a server only waited for others that started after it: it complained from a regular start on, and was
+/// connected soon.
+pub(super) fn waited_at_start(server: &Server, burst: &Burst, connected: Option<&Burst>) -> bool {
+    let (run, time) = (&server.runs[burst.run], burst.first.time);
+    let is_regular =
+        burst.run == 0 || server.of_run(Kind::Shutdown, burst.run - 1).next().is_some();
+    let closed = [Kind::RouteClosed, Kind::GatewayClosed, Kind::LeafClosed]
+        .map(|kind| server.between(kind, run.from..burst.last().time + 1));
+    let has_lost_link = closed.into_iter().flatten().any(|it| it.class != "Duplicate Route");
+    let is_soon =
+        connected.is_some_and(|it| it.run == burst.run && it.first.time < run.from + STAGGERED);
+    run.has_start && is_regular && time < run.from + AWAY && !has_lost_link && is_soon
+}

@@ -1,16 +1,17 @@
 //! Routes, gateways and leafnode connections that fail.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::logs::{Burst, Kind, Link, SECOND, Scene, Server};
 
 use super::kit::{
     AWAY, MINUTE, SEVERAL, at_least, cluster, error, first, gateway, happened, is_leaving,
-    reconnected, repeated, seat, until,
+    reconnected, repeated, seat, until, waited_at_start,
 };
 use super::peers::Peers;
 use super::quorum::within;
 use crate::kit::YOUNG;
+use crate::leaf::hint_013_leaf_lost::{ROAMING, ROAMING_WITHIN};
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Episode, Hearing, Phrase, Verb};
 
@@ -186,6 +187,7 @@ fn dialing(
         link == Link::Leaf || (opened.class == "outbound" && opened.about.peer == burst.about.peer)
     };
     let back = reconnected(server, link, burst.last().time, is_own).filter(|_| !server.is_excerpt);
+    let severity = if waited_at_start(server, burst, back) { Severity::Info } else { severity };
     let episode =
         repeated((server, burst), subject, ("lost", severity), claim.detail(error(burst)));
     let seen = episode.seen;
@@ -274,6 +276,7 @@ fn left(scene: &Scene, leafs: &BTreeSet<&str>, out: &mut Hearing<'_>) {
         it.link == Link::Leaf && it.class.is_empty() && !leafs.contains(server.name.as_str())
     });
     closed.retain(|(server, _)| !leafs.contains(server.name.as_str()));
+    let mut departures = BTreeMap::new();
     for &(server, burst) in closed
         .iter()
         .filter(|(server, it)| it.class != "Server Shutdown" && !is_leaving(server, it))
@@ -314,12 +317,27 @@ fn left(scene: &Scene, leafs: &BTreeSet<&str>, out: &mut Hearing<'_>) {
                 at_least(count(&closed), "leafnode connection", "leafnode connections")
             ));
         let subject = leaf_node(server, burst, false);
-        let mut episode = Episode::new(subject, ("lost", Severity::Warning), claim, time)
-            .quoting([first("closed", server, burst)]);
+        let grade = if is_enough
+            && is_roaming(departures.entry(&burst.about.peer).or_default(), burst, out)
+        {
+            ("roaming", Severity::Info)
+        } else {
+            ("lost", Severity::Warning)
+        };
+        let mut episode =
+            Episode::new(subject, grade, claim, time).quoting([first("closed", server, burst)]);
         episode.is_vague = burst.about.peer.is_empty();
         out.tell(
             until(episode, back.map_or(server, |it| it.0), back.map(|it| ("connected", it.1)))
                 .if_enough(is_enough),
         );
     }
+}
+
+/// Adds a disconnect to the earlier ones of a leaf node, and returns whether it comes and goes.
+fn is_roaming(departures: &mut Vec<i64>, closed: &Burst, out: &Hearing<'_>) -> bool {
+    departures.push(closed.first.time);
+    let old =
+        departures.partition_point(|then| closed.first.time - then > out.micros(&ROAMING_WITHIN));
+    !closed.about.peer.is_empty() && (departures.len() - old) as u64 > out.settings.count(&ROAMING)
 }

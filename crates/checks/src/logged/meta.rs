@@ -7,7 +7,7 @@ use nats_hindsight_model::logs::{Burst, Kind, Link, SECOND, Scene, Server};
 use super::absences::lost_servers;
 use super::kit::{
     AWAY, MINUTE, Restarts, Said, duration, first, happened, is_leaving, meta_group, reconnected,
-    repeated, seat,
+    repeated, seat, waited_at_start,
 };
 use super::quorum::{is_led, lost_quorum, within};
 use crate::meta::meta_003_meta_leader_flapping::{CHANGES, WINDOW};
@@ -71,7 +71,14 @@ fn leaderless(scene: &Scene) -> Vec<Leaderless<'_>> {
         let (seen, cure) = rejoined.map_or((seen, cure), |time| (seen.min(time), None));
         // In an excerpt, a later election may not be the next one.
         let cure = cure.filter(|(_, cure)| !server.is_excerpt || cure.first.time < seen + MINUTE);
-        if seen - from >= if since_start { MINUTE } else { AWAY } {
+        // The first election has to wait until enough servers have started.
+        let joined = server
+            .between(Kind::LinkOpened, (seen - MINUTE / 2).max(from)..seen.max(from) + 1)
+            .last();
+        let is_forming = since_start
+            && (cure.is_some() || rejoined.is_some())
+            && waited_at_start(server, burst, joined);
+        if !is_forming && seen - from >= if since_start { MINUTE } else { AWAY } {
             all.push(Leaderless { said: (server, burst), seen, cure, is_alone });
         }
     }

@@ -1,6 +1,6 @@
 //! Handling that took seconds, and messages and requests that a server dropped because it could not keep up.
 
-use nats_hindsight_model::logs::{Kind, Scene};
+use nats_hindsight_model::logs::{Burst, Kind, Scene};
 
 use super::kit::{asset_in_words, at_least, happened, seat};
 use crate::report::Severity;
@@ -16,10 +16,13 @@ pub(crate) fn stalls(scene: &Scene, out: &mut Hearing<'_>) {
             server.bursts(Kind::ReadLoopSlow).iter().chain(server.bursts(Kind::HandlerSlow))
         {
             let longest = i64::try_from(burst.most).unwrap_or(i64::MAX);
-            let is_serious =
-                burst.count >= out.settings.count(&LINES) || longest >= out.settings.millis(&LONG);
+            let is_mqtt = is_of_mqtt_clients(burst);
+            let is_serious = (burst.count >= out.settings.count(&LINES) && !is_mqtt)
+                || longest >= out.settings.millis(&LONG);
             let (kind, what) = if burst.kind == Kind::HandlerSlow {
                 ("handler", Phrase::from("the handler of ").names(&burst.names.values()))
+            } else if is_mqtt {
+                ("read_loop", Phrase::from("the read loop of an MQTT client"))
             } else {
                 ("read_loop", Phrase::from("a read loop"))
             };
@@ -55,6 +58,12 @@ pub(crate) fn stalls(scene: &Scene, out: &mut Hearing<'_>) {
             ));
         }
     }
+}
+
+/// The read loop of an MQTT client waits while JetStream creates its streams and consumers, which delays nobody else.
+fn is_of_mqtt_clients(burst: &Burst) -> bool {
+    let is_mqtt = |line: &str| line.split(" - ").nth(1).is_some_and(|id| id.starts_with("mid"));
+    burst.kind == Kind::ReadLoopSlow && is_mqtt(&burst.first.text) && is_mqtt(&burst.last().text)
 }
 
 /// `JETSTREAM_005`.

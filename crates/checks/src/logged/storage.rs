@@ -5,6 +5,7 @@ use nats_hindsight_model::logs::{Burst, Kind, Scene, Server};
 use super::kit::{
     asset_in_words, error, first, happened, is_leaving, is_raft_group, read_before, repeated, seat,
 };
+use crate::kit::Storage;
 use crate::report::Severity;
 use crate::subjects::account;
 use crate::verdict::{Claim, Episode, Hearing, Phrase, Verb};
@@ -23,9 +24,11 @@ fn full(scene: &Scene, is_memory: bool, out: &mut Hearing<'_>) {
         };
         let step = Phrase::from("find the largest streams on ")
             .subject()
-            .text(", and give them limits or raise ")
-            .text(limit);
+            .text(". Limiting or purging them deletes messages");
+        let storage = if is_memory { Storage::Memory } else { Storage::File };
+        let version = server.runs.last().and_then(|run| run.banner.version.as_deref());
         let claim = Claim::new(Verb::state("rejects", "reject", "rejected"), "messages", step)
+            .then(storage.raise_limit(version))
             .detail(format!("its JetStream storage reached {limit}"))
             .afterwards(
                 Phrase::from("find out which streams had filled the storage of ").subject(),
@@ -47,9 +50,9 @@ pub(crate) fn memory_full(scene: &Scene, out: &mut Hearing<'_>) {
 /// `OPT_ACCT_001`.
 pub(crate) fn quota_full(scene: &Scene, out: &mut Hearing<'_>) {
     for (server, burst) in scene.bursts(Kind::AccountFull) {
-        let step = Phrase::from("give the largest streams of ")
+        let step = Phrase::from("raise the quota of ")
             .subject()
-            .text(" limits, or raise its quota");
+            .text(", or limit its largest streams, which deletes messages");
         let claim = Claim::new(Verb::BE, "at its JetStream storage quota", step)
             .detail("messages are rejected")
             .afterwards(Phrase::from("find out which streams had filled the quota of ").subject());

@@ -64,7 +64,7 @@ impl RowCheck for MetaSnapshotSlow {
         let claim = Claim::new(Verb::HAVE, "slow snapshots", step)
             .run(Command::new("nats server report jetstream"))
             .then(
-                "delete unused streams and consumers, because every snapshot includes all of them",
+                "look for unused streams and consumers, because every snapshot includes them. Deleting one loses its messages or its position",
             )
             .detail(format!("the last one {took}"))
             .afterwards("to find the cause, search the log of the meta leader for \"Metalayer\"");

@@ -63,7 +63,7 @@ impl RowCheck for MetaStateGrowth {
         let has_grown = all.saturating_mul(2) >= first.saturating_mul(3);
         let is_slow = took_ms >= at.settings.count(&SLOW);
         let severity = if has_grown || is_slow { Severity::Warning } else { Severity::Info };
-        let step = "look for applications that create a stream or consumer per request, and set inactive_threshold on their consumers";
+        let step = "look for applications that create a stream or consumer per request. With inactive_threshold, the server deletes an idle consumer and its position";
         let grown = if has_grown && first < all {
             format!(", up from {}", number(first))
         } else {

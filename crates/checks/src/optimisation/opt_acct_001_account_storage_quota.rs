@@ -98,14 +98,20 @@ fn bad(account: &Seen<'_, Account>, quota: &Quota, is_full: bool) -> Bad {
     let is_used = is_used(quota, is_full);
     let (kind, bytes) = if is_used { ("used", quota.used) } else { ("reserved", quota.reserved) };
     let (verb, what, cure) = match (is_full, is_used) {
-        (true, _) => (Verb::BE, "at its JetStream storage limit", ", or purge the largest streams"),
-        (false, true) => {
-            (Verb::BE, "close to its JetStream storage limit", ", or purge the largest streams")
-        }
+        (true, _) => (
+            Verb::BE,
+            "at its JetStream storage limit",
+            ", or purge streams, which deletes their messages",
+        ),
+        (false, true) => (
+            Verb::BE,
+            "close to its JetStream storage limit",
+            ", or purge streams, which deletes their messages",
+        ),
         (false, false) => (
             Verb::HAVE,
             "little JetStream storage left to reserve",
-            ", or lower max_bytes of the largest streams",
+            ", or lower max_bytes of streams. Going below their size deletes messages",
         ),
     };
     let place = if quota.in_memory { "memory" } else { "file" };

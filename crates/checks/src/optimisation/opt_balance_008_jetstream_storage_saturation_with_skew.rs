@@ -10,7 +10,7 @@ use smol_str::SmolStr;
 
 use super::balance::{Members, SETTLE_AFTER};
 use crate::check::Check;
-use crate::kit::{Bad, Judged, Level, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Judged, Level, ON_SERVERS, Open, Outcome, RowCheck, Seen, Storage, scan};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -43,6 +43,8 @@ impl RowCheck for JetstreamStorageSaturationWithSkew {
         server::JS_MAX_STORAGE.declared(),
         stream::NAME.declared(),
         stream::BYTES.declared(),
+        stream::STORAGE.declared(),
+        stream::MAX_BYTES.declared(),
         server::START.declared(),
         server::NOW.declared(),
         server::JETSTREAM.declared(),
@@ -81,6 +83,7 @@ impl RowCheck for JetstreamStorageSaturationWithSkew {
                 .detail(own.in_words("bytes"))
                 .explained_by("JETSTREAM_016", own_subject())
                 .explained_by("SERVER_019", own_subject());
-        Bad::of(Severity::Warning, claim).detail("largest", largest).into()
+        let bad = Bad::of(Severity::Warning, claim).detail("largest", largest);
+        seen.unless_bounded(Storage::File, bad).into()
     }
 }

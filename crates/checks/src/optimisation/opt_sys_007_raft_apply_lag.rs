@@ -6,7 +6,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 use smol_str::SmolStr;
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, ON_RAFT_GROUPS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Judged, ON_RAFT_GROUPS, Outcome, RowCheck, Seen, YOUNG, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Judging, Phrase, Reason, Verb, millis_between};
@@ -18,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     title: "a member of a Raft group is slow to apply committed entries",
     severity: Severity::Warning,
     category: "Performance",
-    thresholds: &[&ENTRIES, &BEHIND],
+    thresholds: &[&ENTRIES, &BEHIND, &YOUNG],
     scan: scan::<RaftApplyLag>(),
     page: include_str!("opt_sys_007_raft_apply_lag.md"),
     ..ON_RAFT_GROUPS
@@ -82,7 +82,11 @@ impl RowCheck for RaftApplyLag {
         let claim = Claim::new(Verb::HAVE, "Raft apply lag", step)
             .run(seen.report())
             .detail(Phrase::from("on ").name(told.server()).text(&rate));
-        Bad::of(Severity::Warning, claim)
+        let is_young = |server: &str| seen.attendance().is_young(server, at);
+        let has_rejoined =
+            is_young(told.server()) && seen.members()?.any(|(other, _)| !is_young(other.server()));
+        let is_replaying = has_rejoined && done > 0;
+        Bad::of(if is_replaying { Severity::Info } else { Severity::Warning }, claim)
             .columns(Vec::new())
             .facts(told.facts(&row, &Self::COLUMNS[..3]))
             .detail("server", told.server().as_str())

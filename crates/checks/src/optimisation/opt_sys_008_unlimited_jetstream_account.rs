@@ -49,7 +49,9 @@ impl RowCheck for UnlimitedJetstreamAccount {
                 Err(Reason::ServerSilent.into())
             };
         }
-        let step = Phrase::from("set max_file and max_mem for ").subject();
+        let step = Phrase::from("set max_file and max_mem for ")
+            .subject()
+            .text(", well above its usage: at the limit, publishes are rejected");
         let claim = Claim::new(Verb::HAVE, "no JetStream limits", step)
             .run(Command::new("nats server account info {account_id}"))
             .detail("it can fill the storage of all tenants")

@@ -68,6 +68,10 @@ impl RowCheck for LeaderlessRaftGroup {
                 claim.same_as(code).explained_by(code, Subject::clone(seen.subject()))
             });
         let facts = seen.members()?.flat_map(|(told, row)| told.facts(&row, &Self::COLUMNS[..2]));
-        Bad::of(Severity::Critical, claim).columns(Vec::new()).facts(facts).since(since).into()
+        let bad = Bad::of(Severity::Critical, claim).columns(Vec::new()).facts(facts).since(since);
+        // Such a group has an entry only if all servers listed their streams and consumers.
+        let is_left_over =
+            seen.context().replicas.is_none() && matches!(**seen.subject(), Subject::Stream { .. });
+        if is_left_over { bad.milder().kind("left_over").into() } else { bad.into() }
     }
 }

@@ -27,9 +27,16 @@ static LASTING: Threshold =
 
 struct RaftSustainedCatchingUp;
 
+#[derive(Default, PartialEq)]
+struct Past {
+    always: Always,
+    /// How many entries the member was behind in the previous epoch.
+    behind: Option<u64>,
+}
+
 impl RowCheck for RaftSustainedCatchingUp {
     type Table = RaftGroup;
-    type Past = Always;
+    type Past = Past;
     const COLUMNS: &'static [&'static Declared] = &[
         group::CATCHING_UP.declared(),
         group::LAST_ENTRY.declared(),
@@ -41,16 +48,20 @@ impl RowCheck for RaftSustainedCatchingUp {
         consumer::GROUP.declared(),
     ];
 
-    fn judge(seen: &Seen<'_, RaftGroup>, always: &mut Always, at: &Judging<'_>) -> Judged {
+    fn judge(seen: &Seen<'_, RaftGroup>, past: &mut Past, at: &Judging<'_>) -> Judged {
         let worst = seen.worst(1, |row| Ok(row.get(group::CATCHING_UP)?.into()))?;
-        let since = always.look(worst.is_some(), (at.settings.millis(&LASTING), 2), at)?;
-        let Some((((told, row), _), since)) = worst.zip(since) else { return Ok(Outcome::Ok) };
+        let since = past.always.look(worst.is_some(), (at.settings.millis(&LASTING), 2), at);
+        let before = past.behind.take();
+        let Some(((told, row), _)) = worst else { return since.map(|_| Outcome::Ok) };
         let newest = seen
             .members()?
             .filter_map(|(_, row)| row.get(group::LAST_ENTRY).ok())
             .max()
             .unwrap_or(0);
         let behind = newest.saturating_sub(row.get(group::LAST_ENTRY)?);
+        past.behind = Some(behind);
+        let Some(since) = since? else { return Ok(Outcome::Ok) };
+        let is_gaining = before.is_some_and(|before| behind < before);
         let step = Phrase::from("check the disk and the routes of ")
             .name(told.server())
             .text(", and whether its lag shrinks");
@@ -64,7 +75,7 @@ impl RowCheck for RaftSustainedCatchingUp {
             .detail(Phrase::from("on ").name(told.server()).text(&detail))
             .explained_by("OPT_SYS_007", Subject::clone(seen.subject()))
             .explained_by("SERVER_008", seen.attendance().seat(told.server()));
-        Bad::of(Severity::Warning, claim)
+        Bad::of(if is_gaining { Severity::Info } else { Severity::Warning }, claim)
             .columns(Vec::new())
             .facts(told.facts(&row, &Self::COLUMNS[..2]))
             .detail("server", told.server().as_str())

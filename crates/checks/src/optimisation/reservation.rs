@@ -51,6 +51,7 @@ pub(super) fn judge(
     } else {
         Phrase::from("lower max_bytes of ").names(&names)
     };
+    let step = step.text(". Going below the size of a stream deletes its oldest messages");
     let claim = Claim::new(Verb::HAVE, format!("unused reservations of {storage} storage"), step)
         .run(Command::new("nats server report jetstream"))
         .detail(format!("{} reserved, {} used", level.of_limit("bytes"), bytes(used)));

@@ -60,7 +60,7 @@ impl RowCheck for MemoryLimitNear {
                 .run(Command::new("nats server info {server}"))
                 .then(
                     "if the load is expected, raise GOMEMLIMIT and the container's memory \
-                     limit together, which needs a restart",
+                     limit together. This needs a restart, which empties R1 memory streams",
                 )
                 .detail(used.as_str())
                 .afterwards(

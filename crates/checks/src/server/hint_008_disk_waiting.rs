@@ -4,7 +4,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
-use crate::kit::{Bad, Counter, Judged, ON_SERVERS, Outcome, PER_HOUR, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Frequency, Judged, ON_SERVERS, Outcome, PER_HOUR, RowCheck, Seen, TroubleCounter, scan,
+};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 use crate::words;
@@ -25,7 +27,7 @@ struct DiskWaiting;
 
 impl RowCheck for DiskWaiting {
     type Table = Server;
-    type Past = Counter;
+    type Past = TroubleCounter;
     const COLUMNS: &'static [&'static Declared] = &[
         server::START.declared(),
         server::DISK_WAITS.declared(),
@@ -33,13 +35,14 @@ impl RowCheck for DiskWaiting {
         server::DISK_LONGEST_WAIT.declared(),
     ];
 
-    fn judge(server: &Seen<'_, Server>, past: &mut Counter, at: &Judging<'_>) -> Judged {
+    fn judge(server: &Seen<'_, Server>, past: &mut TroubleCounter, at: &Judging<'_>) -> Judged {
         // Servers before 2.12.14 and 2.14.4 do not count them.
         let Ok(count) = server.row()?.get(server::DISK_WAITS) else {
             return Ok(Outcome::NotApplicable);
         };
-        server.measure_growth(("new disk I/O waits", count), *past, 0, at);
-        let trouble = past.trouble(count, server.get(server::START)?, 1, at)?;
+        server.measure_growth(("new disk I/O waits", count), past.counter, 0, at);
+        let start = server.get(server::START)?;
+        let trouble = past.trouble(count, start, Frequency::ONCE, at)?;
         let Some(trouble) = trouble else { return Ok(Outcome::Ok) };
         let longest = server.get(server::DISK_LONGEST_WAIT)? / 1_000_000;
         let longest = words::duration_ms(i64::try_from(longest).unwrap_or(i64::MAX));
@@ -54,6 +57,9 @@ impl RowCheck for DiskWaiting {
         let summary = format!(
             "file operations queued at the server's limit for concurrent disk I/O: {waits}"
         );
-        trouble.count_in(Bad::new(Severity::Warning, claim, summary)).into()
+        let bad = trouble.count_in(Bad::new(Severity::Warning, claim, summary));
+        // A server that starts reads all its streams at once.
+        let has_started = at.context.previous.is_some_and(|previous| start > previous);
+        if has_started { bad.milder().kind("startup").into() } else { bad.into() }
     }
 }

@@ -9,8 +9,8 @@ use super::links::Links;
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, Counter, Ended, HOUR_MS, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen,
-    Trouble, scan,
+    Bad, Counter, Ended, Frequency, HOUR_MS, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck,
+    Seen, Trouble, TroubleCounter, WINDOW, scan,
 };
 use crate::logged;
 use crate::report::{Sentence, Severity, Subject};
@@ -25,7 +25,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server detected slow consumers",
     severity: Severity::Warning,
     category: "Performance",
-    thresholds: &[&NEW, &PER_HOUR],
+    thresholds: &[&NEW, &WINDOW, &PER_HOUR],
     scan: scan::<SlowConsumers>().and_logs(logged::clients::slow_consumers),
     page: include_str!("server_004_slow_consumers.md"),
     ..ON_SERVER_LOAD
@@ -49,10 +49,10 @@ struct SlowConsumers;
 
 #[derive(Default, PartialEq, Eq)]
 struct Slow {
-    all: Counter,
+    all: TroubleCounter,
     links: Counter,
-    /// Whether links were slow in the epoch before.
-    had_links: bool,
+    /// The last epoch in which links were slow.
+    links_slow: Option<Timestamp>,
     /// The clients that were cut off in the epoch before.
     who: Ended,
 }
@@ -84,9 +84,15 @@ impl RowCheck for SlowConsumers {
         let links = server.sum(&LINKS).ok();
         let new_links = links.map(|links| past.links.growth(links, start));
         let count = server.get(server::SLOW_CONSUMERS)?;
-        server.measure_growth(("new slow consumers", count), past.all, 0, at);
-        let trouble = past.all.trouble(count, start, at.settings.count(&NEW), at);
-        let lasts = std::mem::replace(&mut past.had_links, matches!(new_links, Some(Ok(1..))));
+        server.measure_growth(("new slow consumers", count), past.all.counter, 0, at);
+        let trouble = past.all.trouble(count, start, Frequency::of(&NEW, at), at);
+        let lasts = past.links_slow.is_some_and(|then| {
+            Some(then) == at.context.previous
+                || millis_between(then, at.context.time) <= at.settings.millis(&WINDOW)
+        });
+        if matches!(new_links, Some(Ok(1..))) {
+            past.links_slow = Some(at.context.time);
+        }
         let (ended, before) = (server.ended("Slow Consumer", at), std::mem::take(&mut past.who));
         // A client that is cut off counts again ten seconds later.
         let who = if ended.number() > 0 { ended } else { before };

@@ -1,10 +1,12 @@
 //! `SERVER_005`: JetStream memory storage is filling up.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::tables::{Server, server, stream};
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS, scan,
+};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -15,6 +17,7 @@ pub(super) static CHECK: Check = Check {
     title: "JetStream memory storage is filling up",
     severity: Severity::Warning,
     category: "Saturation",
+    enriching: WITH_STREAMS,
     thresholds: &[&SHARE],
     scan: scan::<JetstreamMemoryPressure>(),
     page: include_str!("server_005_jetstream_memory_pressure.md"),
@@ -33,6 +36,8 @@ impl RowCheck for JetstreamMemoryPressure {
         server::JETSTREAM.declared(),
         server::JS_MEMORY.declared(),
         server::JS_MAX_MEMORY.declared(),
+        stream::STORAGE.declared(),
+        stream::MAX_BYTES.declared(),
     ];
     const OR_STATSZ: bool = true;
 
@@ -40,20 +45,22 @@ impl RowCheck for JetstreamMemoryPressure {
         let level = Level::of_jetstream(server, server::JS_MEMORY, server::JS_MAX_MEMORY)?;
         let memory = (|used| Reading::bytes("memory storage", used), "max_memory_store");
         level.measured(server.subject(), memory, at).judge(&SHARE, open, at, |level| {
-            let step = Phrase::from("limit the largest memory streams on ")
+            let step = Phrase::from("find the largest memory streams on ")
                 .subject()
-                .text(", or raise max_memory_store, which needs a restart");
+                .text(". Limiting or purging them deletes messages");
             let used =
                 format!("{} % of max_memory_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, "low on JetStream memory storage", step)
                 .run(Command::new("nats server report jetstream --host={server}"))
+                .then(server.raise_limit(Storage::Memory))
                 .detail(used.as_str())
                 .afterwards(
                     Phrase::from("to find the cause, check which memory streams grew on ")
                         .subject(),
                 )
                 .same_as("JETSTREAM_007");
-            Bad::new(Severity::Warning, claim, format!("memory streams use {used}"))
+            let bad = Bad::new(Severity::Warning, claim, format!("memory streams use {used}"));
+            server.unless_bounded(Storage::Memory, bad)
         })
     }
 }

@@ -39,7 +39,7 @@ impl RowCheck for JetstreamDomainWhitespace {
         }
         let step = Phrase::from("rename the JetStream domain of ")
             .subject()
-            .text(", which needs a restart");
+            .text(". This needs a restart, which empties R1 memory streams");
         let blank = blank_in(&domain);
         let claim = Claim::new(Verb::HAVE, format!("{blank} in its JetStream domain"), step)
             .run(Command::new("nats server request jetstream --name={server}"))

@@ -7,7 +7,8 @@ use super::links::Links;
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, Counter, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, Trouble, scan,
+    Bad, Counter, Frequency, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, Trouble,
+    TroubleCounter, WINDOW, scan,
 };
 use crate::logged;
 use crate::report::Severity;
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server closed stale connections",
     severity: Severity::Warning,
     category: "Errors",
-    thresholds: &[&NEW, &SHARE, &PER_HOUR],
+    thresholds: &[&NEW, &WINDOW, &SHARE, &PER_HOUR],
     scan: scan::<StaleConnections>().and_logs(logged::links::stale),
     page: include_str!("server_012_stale_connections.md"),
     ..ON_SERVER_LOAD
@@ -44,8 +45,8 @@ struct StaleConnections;
 #[derive(Default, PartialEq, Eq)]
 struct Stale {
     all: Counter,
-    links: Counter,
-    clients: Counter,
+    links: TroubleCounter,
+    clients: TroubleCounter,
 }
 
 impl RowCheck for StaleConnections {
@@ -70,10 +71,11 @@ impl RowCheck for StaleConnections {
         if let Ok(new) = past.all.growth(count, start) {
             at.measure(server.subject(), Reading::count("new stale connections", new));
         }
-        let links = past.links.trouble(server.sum(&LINKS)?, start, 1, at);
+        let links = past.links.trouble(server.sum(&LINKS)?, start, Frequency::ONCE, at);
         let few = server.get(server::CONNECTIONS)?.saturating_mul(at.settings.count(&SHARE)) / 100;
         let least = at.settings.count(&NEW).max(few);
-        let clients = past.clients.trouble(server.get(server::STALE_CLIENTS)?, start, least, at);
+        let often = Frequency { least, window_ms: at.settings.millis(&WINDOW) };
+        let clients = past.clients.trouble(server.get(server::STALE_CLIENTS)?, start, often, at);
         if let Ok(Some(links)) = links {
             return of_links(server, links).into();
         }

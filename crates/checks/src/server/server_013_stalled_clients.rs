@@ -10,7 +10,10 @@ use nats_hindsight_model::rows::tables::{Connection, ConnectionPage, Server, ser
 use smol_str::SmolStr;
 
 use crate::check::Check;
-use crate::kit::{Bad, Counter, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Frequency, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, TroubleCounter,
+    WINDOW, scan,
+};
 use crate::logged;
 use crate::report::{Sentence, Severity, Subject};
 use crate::server::steps::find_in_log;
@@ -23,7 +26,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server stalled publishers because of a slow subscriber",
     severity: Severity::Info,
     category: "Performance",
-    thresholds: &[&NEW, &PER_HOUR],
+    thresholds: &[&NEW, &WINDOW, &PER_HOUR],
     scan: scan::<StalledClients>().and_logs(logged::clients::stalled),
     page: include_str!("server_013_stalled_clients.md"),
     ..ON_SERVER_LOAD
@@ -39,7 +42,7 @@ struct StalledClients;
 
 impl RowCheck for StalledClients {
     type Table = Server;
-    type Past = Counter;
+    type Past = TroubleCounter;
     const COLUMNS: &'static [&'static Declared] = &[
         server::START.declared(),
         server::STALLED_CLIENTS.declared(),
@@ -48,14 +51,15 @@ impl RowCheck for StalledClients {
     ];
     const OR_STATSZ: bool = true;
 
-    fn judge(server: &Seen<'_, Server>, past: &mut Counter, at: &Judging<'_>) -> Judged {
+    fn judge(server: &Seen<'_, Server>, past: &mut TroubleCounter, at: &Judging<'_>) -> Judged {
         let Some(count) = server.since_2_12(server::STALLED_CLIENTS)? else {
             return Ok(Outcome::NotApplicable);
         };
         let start = server.get(server::START)?;
-        let least = at.settings.count(&NEW);
-        server.measure_growth(("new stalls", count), *past, least, at);
-        let trouble = past.trouble(count, start, least, at)?;
+        let often = Frequency::of(&NEW, at);
+        let least = often.expected_in(at.context.since_previous_ms());
+        server.measure_growth(("new stalls", count), past.counter, least, at);
+        let trouble = past.trouble(count, start, often, at)?;
         let Some(trouble) = trouble else { return Ok(Outcome::Ok) };
         let readers = readers(server);
         let stalls = trouble.counted("stall", "stalls");

@@ -1,5 +1,6 @@
 //! `SERVER_014`: JetStream is unhealthy on a server.
 
+use jiff::Timestamp;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Health;
 
@@ -85,12 +86,16 @@ const KINDS: [Kind; 7] = [
 
 impl RowCheck for JetstreamSubsystemUnhealthy {
     type Table = Health;
-    type Past = ();
+    /// The last epoch in which JetStream was healthy.
+    type Past = Option<Timestamp>;
     const COLUMNS: &'static [&'static Declared] = &FAULTS;
 
-    fn judge(server: &Seen<'_, Health>, (): &mut (), at: &Judging<'_>) -> Judged {
+    fn judge(server: &Seen<'_, Health>, healthy: &mut Self::Past, at: &Judging<'_>) -> Judged {
         let faults = faults(server, About::JetStream)?;
-        let Some(fault) = faults.first() else { return Ok(Outcome::Ok) };
+        let Some(fault) = faults.first() else {
+            *healthy = Some(at.context.time);
+            return Ok(Outcome::Ok);
+        };
         let Some(kind) = KINDS.iter().find(|kind| fault.text.contains(kind.part)) else {
             return Ok(Outcome::Ok);
         };
@@ -110,8 +115,19 @@ impl RowCheck for JetstreamSubsystemUnhealthy {
             .columns(Vec::new())
             .detail("error", fault.text.as_str())
             .facts(fault.facts.clone());
-        if passes { bad.milder().into() } else { bad.into() }
+        // One failed health check among healthy peers may have met a change that was just being applied.
+        let is_first = kind.name == "behind"
+            && healthy.is_some()
+            && *healthy == at.context.previous
+            && has_healthy_peers(server);
+        if passes || is_first { bad.milder().into() } else { bad.into() }
     }
+}
+
+fn has_healthy_peers(server: &Seen<'_, Health>) -> bool {
+    let mut peers = neighbours(server).peekable();
+    peers.peek().is_some()
+        && peers.all(|peer| faults(&peer, About::JetStream).is_ok_and(|all| all.is_empty()))
 }
 
 /// The server works, but waits for the meta group.

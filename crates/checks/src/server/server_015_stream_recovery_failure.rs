@@ -106,8 +106,8 @@ fn broken_claim(faults: &[Fault]) -> Claim {
     Claim::new(verb, Phrase::from(what).sentence(&assets(faults)), step)
         .run(Command::new("nats server report health --host={server}"))
         .then(
-            "fix the cause and restart the server; if the only replica is damaged, restore \
-             the stream from a backup",
+            "fix the cause and restart the server, which empties its R1 memory streams; if the \
+             only replica is damaged, restore a backup, which lacks the newer messages",
         )
         .together(format!("{what}streams or consumers"))
         .afterwards(

@@ -4,7 +4,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS, scan,
+};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -15,6 +17,7 @@ pub(super) static CHECK: Check = Check {
     title: "most of max_file_store is reserved by streams",
     severity: Severity::Info,
     category: "Saturation",
+    enriching: WITH_STREAMS,
     thresholds: &[&SHARE],
     scan: scan::<JetstreamStoragePressure>(),
     page: include_str!("server_017_jetstream_storage_pressure.md"),
@@ -49,13 +52,14 @@ impl RowCheck for JetstreamStoragePressure {
             };
             let step = Phrase::from("lower max_bytes of the streams on ")
                 .subject()
-                .text(" that reserve more than they need, or raise max_file_store");
+                .text(" that reserve more than they need. Going below their size deletes messages");
             let reserved =
                 format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::HAVE, what, step)
                 .run(Command::new(
                     "nats server request jetstream --name={server} --streams --config",
                 ))
+                .then(server.raise_limit(Storage::File))
                 .detail(reserved.as_str())
                 .explained_by("OPT_COST_005", Subject::clone(server.subject()))
                 .afterwards(

@@ -2,11 +2,13 @@
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::tables::{Server, server, stream};
 use smol_str::SmolStr;
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS, scan,
+};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -17,6 +19,7 @@ pub(super) static CHECK: Check = Check {
     title: "JetStream file storage is filling up",
     severity: Severity::Warning,
     category: "Saturation",
+    enriching: WITH_STREAMS,
     thresholds: &[&SHARE],
     scan: scan::<JetstreamStorageVsConfiguredLimit>(),
     page: include_str!("server_019_jetstream_storage_vs_configured_limit.md"),
@@ -29,7 +32,7 @@ static SHARE: Threshold =
 struct JetstreamStorageVsConfiguredLimit;
 
 #[derive(Default, PartialEq, Eq)]
-struct Storage {
+struct Past {
     open: Open,
     limit: Option<Limit>,
 }
@@ -46,17 +49,19 @@ struct Limit {
 
 impl RowCheck for JetstreamStorageVsConfiguredLimit {
     type Table = Server;
-    type Past = Storage;
+    type Past = Past;
     const COLUMNS: &'static [&'static Declared] = &[
         server::JETSTREAM.declared(),
         server::JS_STORAGE.declared(),
         server::JS_MAX_STORAGE.declared(),
         server::START.declared(),
         server::CONFIG_DIGEST.declared(),
+        stream::STORAGE.declared(),
+        stream::MAX_BYTES.declared(),
     ];
     const OR_STATSZ: bool = true;
 
-    fn judge(server: &Seen<'_, Server>, past: &mut Storage, at: &Judging<'_>) -> Judged {
+    fn judge(server: &Seen<'_, Server>, past: &mut Past, at: &Judging<'_>) -> Judged {
         let level = Level::of_jetstream(server, server::JS_STORAGE, server::JS_MAX_STORAGE)?;
         let row = server.row()?;
         let limit = row.get(server::JS_MAX_STORAGE).ok().map(|most| {
@@ -73,23 +78,25 @@ impl RowCheck for JetstreamStorageVsConfiguredLimit {
                     .subject()
                     .text(" explicitly: the default depends on the free disk space at startup")
             } else {
-                Phrase::from("limit the largest streams on ")
+                Phrase::from("find the largest streams on ")
                     .subject()
-                    .text(", or raise max_file_store, which needs a restart")
+                    .text(". Limiting or purging them deletes messages")
             };
             let used =
                 format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, "low on JetStream file storage", step)
                 .run(Command::new("nats server report jetstream --host={server}"))
+                .then(server.raise_limit(Storage::File))
                 .detail(used.as_str())
                 .afterwards(
                     Phrase::from("to find the cause, check which streams grew on ").subject(),
                 )
                 .same_as("JETSTREAM_016");
             let columns = [server::JS_STORAGE.declared(), server::JS_MAX_STORAGE.declared()];
-            Bad::new(Severity::Warning, claim, format!("file streams use {used}"))
+            let bad = Bad::new(Severity::Warning, claim, format!("file streams use {used}"))
                 .columns(columns.to_vec())
-                .detail("default_limit", is_default)
+                .detail("default_limit", is_default);
+            server.unless_bounded(Storage::File, bad)
         })
     }
 }

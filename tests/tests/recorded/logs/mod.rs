@@ -2,6 +2,7 @@
 
 mod clocks;
 mod damaged;
+mod harmless;
 mod lines;
 mod outputs;
 mod stories;

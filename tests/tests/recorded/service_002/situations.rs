@@ -163,6 +163,10 @@ fn a_renamed_service_is_a_finding_with_its_replacement() {
     assert_eq!(judged.verdicts(CODE, ORDERS), ["ok", "finding", "finding"]);
     assert_eq!(judged.verdicts(CODE, "APP/orders-v2"), ["-", "ok", "ok"]);
     assert_eq!(judged.finding(CODE, ORDERS).details["replaced_by"], "orders-v2");
+    assert_eq!(
+        judged.finding(CODE, ORDERS).worst_severity,
+        nats_hindsight_analyzer::report::Severity::Info
+    );
 }
 
 #[test]

@@ -32,7 +32,7 @@ pub(super) fn claim<'a>(mix: &Mix<'a>, sorted: &[Version<'a>], origin: &Origin) 
         .run(Command::new("nats server list"))
         .then(
             "change one server at a time: put it in lame duck mode, restart it on the \
-             target version, and wait until it is healthy",
+             target version, and wait until it is healthy. A restart empties R1 memory streams",
         )
         .run(Command::new("nats server report health"))
         .detail(Phrase::default().sentence(&who_has_what(&sides)))

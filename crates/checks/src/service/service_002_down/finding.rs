@@ -33,6 +33,8 @@ pub(super) struct Outage<'a> {
     pub(super) before: &'a LastGood,
     pub(super) group: Option<Group>,
     pub(super) replaced_by: Option<SmolStr>,
+    /// Whether that service serves all of its subjects, so that callers notice nothing.
+    pub(super) is_renamed: bool,
     pub(super) nats_healthy: bool,
     pub(super) facts: &'a ServiceFacts,
     /// Milliseconds since it was last there.
@@ -41,8 +43,11 @@ pub(super) struct Outage<'a> {
 
 impl Outage<'_> {
     pub(super) fn draft(&self, long_gone_ms: i64) -> FindingDraft {
-        let severity =
-            if self.gone_ms > long_gone_ms { Severity::Info } else { Severity::Critical };
+        let severity = if self.is_renamed || self.gone_ms > long_gone_ms {
+            Severity::Info
+        } else {
+            Severity::Critical
+        };
         FindingDraft {
             severity,
             claim: self.claim(),

@@ -108,12 +108,15 @@ fn judge_service(view: &ServiceView<'_>, state: &State, out: &mut Judging<'_>) {
         return out.exception("may_be_zero", view.subject(), pattern.reason.clone());
     }
     let Some(before) = &view.status.before else { return };
+    let successor = successor(view, before, state);
     let outage = Outage {
         status: view.status,
         zero,
         before,
         group: group(view, zero, before),
-        replaced_by: replaced_by(view, before, state),
+        replaced_by: successor.as_ref().map(|other| other.key().1.clone()),
+        is_renamed: successor
+            .is_some_and(|other| before.subjects.iter().all(|subject| serves(&other, subject))),
         // A server that was lost since and is back counts too.
         nats_healthy: state.last_loss.is_none_or(|loss| Some(loss) < before.time),
         facts: view.facts,
@@ -161,21 +164,23 @@ fn group(view: &ServiceView<'_>, zero: &NoInstances, before: &LastGood) -> Optio
 }
 
 /// A service of the account that appeared since and serves subjects of this one.
-fn replaced_by(view: &ServiceView<'_>, before: &LastGood, state: &State) -> Option<SmolStr> {
+fn successor<'a>(
+    view: &ServiceView<'a>,
+    before: &LastGood,
+    state: &State,
+) -> Option<ServiceView<'a>> {
     let last = before.epoch?;
-    let serves_its_subjects = |other: &ServiceView<'_>| {
-        let instances =
-            other.instances().into_iter().flat_map(|service| service.instances.values());
-        let mut endpoints =
-            instances.filter_map(|i| i.announces.as_ref()).flat_map(|all| all.iter());
-        endpoints.any(|endpoint| before.subjects.contains(&endpoint.subject))
-    };
     views(view.services, view.facts)
         .filter(|other| other.key().0 == view.key().0 && other.key() != view.key())
         .filter(ServiceView::is_there)
         .filter(|other| state.first_seen.get(other.key()).is_some_and(|first| *first > last))
-        .find(serves_its_subjects)
-        .map(|other| other.key().1.clone())
+        .find(|other| before.subjects.iter().any(|subject| serves(other, subject)))
+}
+
+fn serves(view: &ServiceView<'_>, subject: &str) -> bool {
+    let instances = view.instances().into_iter().flat_map(|service| service.instances.values());
+    let mut endpoints = instances.filter_map(|i| i.announces.as_ref()).flat_map(|all| all.iter());
+    endpoints.any(|endpoint| endpoint.subject == subject)
 }
 
 /// When a server that is missing now last answered; the latest of them.

@@ -168,11 +168,11 @@ fn f113(a: &str) -> Option<analyzer::releases::Release> { analyzer::releases::Re
 const fn f114(a: analyzer::releases::Release) -> (u64, u64) { analyzer::releases::Release::line(a) }
 fn f115(a: analyzer::releases::Release, b: &[analyzer::releases::Release]) -> bool { analyzer::releases::Release::lacks(a, b) }
 use verdict::releases::ReleaseLine as _;
-fn f116(x: &analyzer::releases::ReleaseLine) { use analyzer::releases::ReleaseLine as S; open!(x, S {since: jiff::Date, latest: analyzer::releases::Release, floor: Option<analyzer::releases::Release>}); }
+fn f116(x: &analyzer::releases::ReleaseLine) { use analyzer::releases::ReleaseLine as S; open!(x, S {since: jiff::civil::Date, latest: analyzer::releases::Release, floor: Option<analyzer::releases::Release>}); }
 fn f117(x: analyzer::releases::ReleaseLine) -> impl Clone + Debug + Eq + PartialEq + Send + Sync { x }
 fn f118<'de>(x: analyzer::releases::ReleaseLine) -> impl Deserialize<'de> { x }
 use verdict::releases::Releases as _;
-fn f119(x: &analyzer::releases::Releases) { use analyzer::releases::Releases as S; open!(x, S {date: jiff::Date, lines: Vec<analyzer::releases::ReleaseLine>, advisories: Vec<analyzer::releases::Advisory>, defects: Vec<analyzer::releases::Defect>}); }
+fn f119(x: &analyzer::releases::Releases) { use analyzer::releases::Releases as S; open!(x, S {date: jiff::civil::Date, lines: Vec<analyzer::releases::ReleaseLine>, advisories: Vec<analyzer::releases::Advisory>, defects: Vec<analyzer::releases::Defect>}); }
 fn f120(x: analyzer::releases::Releases) -> impl Clone + Debug + Eq + PartialEq + Send + Sync { x }
 fn f121<'de>(x: analyzer::releases::Releases) -> impl Deserialize<'de> { x }
 fn f122() -> &'static analyzer::releases::Releases { analyzer::releases::Releases::built_in() }
@@ -180,7 +180,7 @@ fn f123(a: &str) -> Result<analyzer::releases::Releases, String> { analyzer::rel
 fn f124<'z>(a: &'z analyzer::releases::Releases, b: analyzer::releases::Release) -> Option<&'z analyzer::releases::ReleaseLine> { analyzer::releases::Releases::line_of(a, b) }
 fn f125(a: &analyzer::releases::Releases, b: analyzer::releases::Release) -> bool { analyzer::releases::Releases::is_newer(a, b) }
 fn f126<'z>(a: &'z analyzer::releases::Releases, b: analyzer::releases::Release) -> impl Iterator<Item = &'z analyzer::releases::ReleaseLine> { analyzer::releases::Releases::lines_after(a, b) }
-fn f127(a: &analyzer::releases::Releases, b: analyzer::releases::Release) -> Option<jiff::Date> { analyzer::releases::Releases::end_of_support(a, b) }
+fn f127(a: &analyzer::releases::Releases, b: analyzer::releases::Release) -> Option<jiff::civil::Date> { analyzer::releases::Releases::end_of_support(a, b) }
 fn f128<'z>(a: &'z analyzer::releases::Releases, b: analyzer::releases::Release, c: analyzer::releases::Release) -> Vec<&'z str> { analyzer::releases::Releases::fixed_between(a, b, c) }
 use verdict::releases::Usage as _;
 fn f129(x: &analyzer::releases::Usage) { use analyzer::releases::Usage as S; open!(x, S::BucketWithOneReplica {}, S::WorkQueueOrInterest {}, S::SeveralFilters {}, S::WildcardAndLiteralFilters {}, S::ReplicatedFileStream {}, S::ReplicatedWorkQueue {}, S::ClusteredConsumer {}); }

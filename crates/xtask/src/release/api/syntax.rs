@@ -240,6 +240,7 @@ fn foreign(path: &[String]) -> Option<String> {
         }
         ["std" | "core" | "alloc", module, ..] => format!("std::{module}"),
         ["serde" | "serde_core", module, ..] => format!("serde::{module}"),
+        ["jiff", "civil", ..] => "jiff::civil".to_owned(),
         [known @ ("jiff" | "smol_str" | "schemars" | "toml"), ..] => (*known).to_owned(),
         ["rayon_core", ..] => "rayon".to_owned(),
         _ => return None,

@@ -8,6 +8,7 @@
 //! | [`census`], [`clusters`] | servers of one epoch, and clusters along a track |
 //! | [`roster`], [`services`] | services of one epoch, and along a track |
 //! | [`streams`], [`users`] | streams with their replicas, and users with a JWT |
+//! | `assets` | the role and the effective configuration of streams and consumers |
 //! | [`rows`] | what servers report of themselves, of streams and consumers, column by column |
 //! | [`settings`], [`version`] | settings of servers, and how versions compare |
 //! | [`connection_lists`], [`events`] | lists of connections, and events that servers publish |
@@ -17,6 +18,8 @@
 //! | [`systems`], [`clocks`] | which epochs are of one system, and in which order |
 //! | [`order`] | one sort for all who need an order |
 
+#[doc(hidden)]
+pub mod assets;
 mod by_id;
 pub mod census;
 pub mod clocks;

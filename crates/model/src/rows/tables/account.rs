@@ -94,6 +94,18 @@ pub mod detail {
         JWT: SmolStr = "account_detail.jwt" or Zero holds Jwt;
         /// The users that its JWT revokes.
         REVOCATIONS: Names = "account_detail.decoded_jwt.nats.revocations" or Zero;
+        /// Maximum number of consumers per stream; 0 and -1 for no limit.
+        MAX_CONSUMERS: i64 = "account_detail.decoded_jwt.nats.limits.consumer" or Zero is Setting;
+        /// Maximum number of consumers per stream in tier R1; -1 for no limit.
+        R1_MAX_CONSUMERS: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R1.consumer" is Setting;
+        /// Maximum number of consumers per stream in tier R2; -1 for no limit.
+        R2_MAX_CONSUMERS: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R2.consumer" is Setting;
+        /// Maximum number of consumers per stream in tier R3; -1 for no limit.
+        R3_MAX_CONSUMERS: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R3.consumer" is Setting;
+        /// Maximum number of consumers per stream in tier R4; -1 for no limit.
+        R4_MAX_CONSUMERS: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R4.consumer" is Setting;
+        /// Maximum number of consumers per stream in tier R5; -1 for no limit.
+        R5_MAX_CONSUMERS: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.consumer" is Setting;
         /// Subscriptions that the server knows, including those on other servers of its cluster.
         SUBSCRIPTIONS: u64 = "account_detail.sublist_stats.num_subscriptions", reported [(2, 2, 0)];
         /// Subscriptions that were added since the server started.

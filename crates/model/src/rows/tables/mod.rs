@@ -96,17 +96,21 @@ pub const fn columns(table: TableKind) -> &'static [&'static Declared] {
     }
 }
 
-/// The columns that say who speaks for a consumer. They are read whenever its rows are.
+/// The columns that say who speaks for a consumer, and what it is for. They are read whenever its rows are.
 pub(super) static OF_CONSUMERS: &[&Declared] = &[
     consumer::CREATED.declared(),
     consumer::GROUP.declared(),
     consumer::REPLICAS.declared(),
+    consumer::DURABLE.declared(),
+    consumer::ACK_POLICY.declared(),
+    consumer::SOURCING.declared(),
     consumer::LEADER.declared(),
     consumer::LEADER_SINCE.declared(),
     ConsumerPeer::NAME.declared(),
 ];
 
-/// The columns that are read whenever JSZ is: they say who speaks for a stream or the meta group.
+/// The columns that are read whenever JSZ is: they say who speaks for a stream or the meta group,
+/// and what a stream is for.
 pub(super) static JOINED: &[&Declared] = &[
     jetstream::CONFIG.declared(),
     jetstream::DOMAIN.declared(),
@@ -130,6 +134,10 @@ pub(super) static JOINED: &[&Declared] = &[
     stream::LEADER.declared(),
     stream::LEADER_SINCE.declared(),
     stream::REPLICAS.declared(),
+    stream::RETENTION.declared(),
+    stream::MIRROR.declared(),
+    stream::ALLOW_SCHEDULES.declared(),
+    stream::ALLOW_COUNTER.declared(),
     stream::MESSAGES.declared(),
     stream::BYTES.declared(),
     stream::FIRST_SEQ.declared(),

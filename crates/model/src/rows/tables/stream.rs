@@ -210,7 +210,7 @@ pub mod consumer {
         LEADER: SmolStr = "cluster.leader";
         /// When the leader was elected. Only the leader reports it.
         LEADER_SINCE: Timestamp = "cluster.leader_since", reported [(2, 11, 9)];
-        /// Number of replicas; 0 inherits that of the stream.
+        /// Number of replicas; 0 inherits that of the stream, but means 1 for an ephemeral consumer with `limits` retention.
         REPLICAS: u64 = "config.num_replicas" or Zero is Setting;
         /// Filter subject; empty for all subjects.
         FILTER: SmolStr = "config.filter_subject" or Zero is Setting;
@@ -220,7 +220,7 @@ pub mod consumer {
         DELIVERED: u64 = "delivered.consumer_seq";
         /// Stream sequence of the last delivered message.
         DELIVERED_SEQ: u64 = "delivered.stream_seq";
-        /// Time of the last delivery. It is lost when the leader restarts.
+        /// Time of the last delivery or in-progress ack. It is lost when the leader restarts.
         DELIVERED_AT: Timestamp = "delivered.last_active", reported [(2, 4, 0)];
         /// Consumer sequence of the ack floor.
         ACKED: u64 = "ack_floor.consumer_seq";
@@ -260,6 +260,10 @@ pub mod consumer {
         ACK_WAIT: u64 = "config.ack_wait" or Zero is Setting;
         /// Maximum number of deliveries of a message; 0 and -1 for no limit.
         MAX_DELIVER: i64 = "config.max_deliver" or Zero is Setting;
+        /// Whether a push consumer waits for its client to answer flow control requests.
+        FLOW_CONTROL: bool = "config.flow_control" or Zero is Setting;
+        /// Whether the server created it for a mirror or source.
+        SOURCING: bool = "config.sourcing" or Zero is Setting, introduced [(2, 14, 0)];
     }
 }
 

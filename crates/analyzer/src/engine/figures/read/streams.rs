@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use nats_hindsight_model::View;
+use nats_hindsight_model::assets::effective;
 use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::tables::{self, JetStream, consumer, jetstream, stream};
 use nats_hindsight_model::rows::tables::{ConsumerPeer, Peer, StreamPeer};
@@ -116,7 +117,7 @@ fn read_stream(key: &StreamKey, joined: &joined::Stream, detail: Detail) -> Stre
     let furthest = || told.iter().max_by_key(|(_, row)| row.get(stream::LAST_SEQ).ok()).copied();
     let row = leader.or_else(furthest).map(|(_, row)| row);
     let row = row.filter(|row| configured.is_some() || row.get(stream::MESSAGES).is_ok());
-    let consumers = read_consumers(key, &told, configured, detail);
+    let consumers = read_consumers(key, &told, detail);
     let counts = told.iter().filter_map(|(_, row)| row.get(stream::CONSUMERS).ok());
     let count = counts.chain(Some(consumers.len() as u64).filter(|listed| *listed > 0)).max();
     let mut values = row.map(|row| stream_values(row, count));
@@ -252,7 +253,6 @@ fn add_messages_behind(
 fn read_consumers(
     key: &StreamKey,
     of_stream: &[Told<'_, tables::Stream>],
-    stream_replicas: Option<u64>,
     detail: Detail,
 ) -> Vec<Consumer> {
     let all = of_stream.iter().flat_map(|(server, row)| row.below().map(move |it| (*server, it)));
@@ -261,9 +261,9 @@ fn read_consumers(
     let groups = all.chunk_by(|a, b| a.1.text(consumer::NAME) == b.1.text(consumer::NAME));
     let consumer = |told: &[Told<'_, tables::Consumer>]| {
         let (_, first) = told.first()?;
-        let own = first.get(consumer::REPLICAS).ok().filter(|replicas| *replicas > 0);
+        let configured = effective::consumer_replicas(first);
         let (named, since) = (consumer::LEADER, consumer::LEADER_SINCE);
-        let leader = leader::<_, ConsumerPeer>(told, own.or(stream_replicas), named, since);
+        let leader = leader::<_, ConsumerPeer>(told, configured, named, since);
         let mut values = leader.map(|(_, row)| consumer_values(row)).unwrap_or_default();
         if detail == Detail::Rows {
             values.replicas = replicas::<_, ConsumerPeer>(told, leader, named);

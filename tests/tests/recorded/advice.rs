@@ -66,7 +66,7 @@ fn warnings_are_left_out_but_counted() {
     let ran = run(fixtures().join("failing-workers"), &["advise", "."]);
     assert_eq!(ran.code, 0);
     assert!(
-        ran.stdout.contains("reports 3 problems") && !ran.stdout.contains("stranded"),
+        ran.stdout.contains("reports 2 problems") && !ran.stdout.contains("stranded"),
         "{ran:?}"
     );
 }

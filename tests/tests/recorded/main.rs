@@ -22,6 +22,7 @@ mod deleted;
 mod determinism;
 mod evidence;
 mod exported;
+mod field;
 mod figures;
 mod followed;
 mod formats;

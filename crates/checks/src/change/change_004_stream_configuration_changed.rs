@@ -2,6 +2,7 @@
 
 mod wording;
 
+use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 use nats_hindsight_model::rows::{Cell, Declared, Role, Row};
 use serde_json::{Map, Value, json};
@@ -73,7 +74,7 @@ impl RowCheck for StreamConfigurationChanged {
     ];
 
     fn judge(seen: &Seen<'_, Stream>, past: &mut Option<Config>, _: &Judging<'_>) -> Judged {
-        if seen.subject().short_name().starts_with("$MQTT_") {
+        if StreamRole::of_name(seen.subject().short_name()) == Some(StreamRole::Mqtt) {
             return Ok(Outcome::NotApplicable);
         }
         // All replicas have the same configuration, so any of them can tell it.

@@ -1,5 +1,6 @@
 //! `CONSUMER_004`: a stream removed messages before a consumer received them.
 
+use nats_hindsight_model::assets::effective;
 use nats_hindsight_model::rows::tables::{
     Consumer, JetStream, Stream, consumer, jetstream, stream,
 };
@@ -160,7 +161,7 @@ fn may_have_expired(stream: &Row<'_, Stream>) -> Result<bool, Hidden> {
     let max_age_ms = i64::try_from(stream.get(stream::MAX_AGE)? / 1_000_000).unwrap_or(i64::MAX);
     // With another retention, acknowledgements move the first message, too, and the replies about the stream and
     // the consumer are of different moments.
-    let keeps_read = stream.get(stream::RETENTION)? == "limits";
+    let keeps_read = !effective::removes_acknowledged(stream)?;
     if keeps_read && stream.get(stream::ALLOW_MSG_TTL)? {
         return Ok(true);
     }

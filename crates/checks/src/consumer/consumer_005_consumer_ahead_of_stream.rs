@@ -67,7 +67,7 @@ impl RowCheck for ConsumerAheadOfStream {
         }
         let step = Phrase::from("save the configuration of ")
             .subject()
-            .text(" and recreate the consumer, or it may skip new messages");
+            .text(" and recreate the consumer, or it may skip new messages. This loses its position, so processed messages may be delivered again");
         let claim = Claim::new(Verb::BE, "ahead of its stream", step)
             .run(Command::new("nats consumer info {stream} {consumer} --json"))
             .then("find out how the stream lost messages, for example through a store_dir that is not on a persistent volume")

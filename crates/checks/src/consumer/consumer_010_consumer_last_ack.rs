@@ -28,4 +28,5 @@ impl Event for ConsumerLastAck {
     const AT: Column<Consumer, Timestamp> = consumer::ACKED_AT;
     const WHAT: &'static str = "ack";
     const READING: &'static str = "time since the last ack";
+    const NEEDS_ACKS: bool = true;
 }

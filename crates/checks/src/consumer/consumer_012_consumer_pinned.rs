@@ -37,6 +37,7 @@ impl Watch for ConsumerPinned {
         consumer::METADATA.declared(),
         priority::NAME.declared(),
         priority::PINNED.declared(),
+        consumer::WAITING.declared(),
     ];
 
     fn judge(seen: &Seen<'_, Consumer>, _: u64, (): &mut (), _: &Judging<'_>) -> Judged {
@@ -48,7 +49,7 @@ impl Watch for ConsumerPinned {
             }
             let step = Phrase::from("recreate ")
                 .subject()
-                .text(" with priority_policy pinned_client, or remove io.nats.monitor.pinned");
+                .text(" with priority_policy pinned_client, which loses its position in the stream, or remove io.nats.monitor.pinned");
             let claim = Claim::new(Verb::DO_NOT, "use priority_policy pinned_client", step)
                 .run(Command::new("nats consumer info {stream} {consumer} --json"))
                 .detail("required by io.nats.monitor.pinned")
@@ -79,7 +80,10 @@ impl Watch for ConsumerPinned {
             "io.nats.monitor.pinned is true, but no client is pinned in {of}{}",
             groups.join(", ")
         );
-        Bad::new(Severity::Critical, claim, summary)
+        // The server pins a waiting client with the next delivery. It does not report pulls by group.
+        let is_about_to_pin =
+            row.below::<PriorityGroup>().count() == 1 && row.get(consumer::WAITING)? > 0;
+        Bad::new(if is_about_to_pin { Severity::Info } else { Severity::Critical }, claim, summary)
             .kind("client")
             .detail("groups", groups.iter().map(SmolStr::as_str).collect::<Vec<_>>())
             .into()

@@ -7,8 +7,8 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen, consumer_clock,
-    is_idle, scan, unprocessed,
+    Bad, Grouped as _, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen,
+    consumer_clock, is_idle, scan, unprocessed,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -75,6 +75,7 @@ impl RowCheck for ConsumerStuck {
         consumer::DELIVERED_AT.declared(),
         consumer::NOW.declared(),
         jetstream::NOW.declared(),
+        consumer::FLOW_CONTROL.declared(),
     ];
 
     fn judge(seen: &Seen<'_, Consumer>, past: &mut Option<Place>, at: &Judging<'_>) -> Judged {
@@ -108,9 +109,13 @@ impl RowCheck for ConsumerStuck {
         } else if still_ms < at.settings.millis(&STUCK_FOR) {
             return unproven(Reason::HistoryShort);
         }
-        stuck(row.get(consumer::PENDING)?, still_ms / 1000)
-            .columns(Self::COLUMNS[..CITED].to_vec())
-            .into()
+        let (pending, seconds) = (row.get(consumer::PENDING)?, still_ms / 1000);
+        let bad = if row.get(consumer::FLOW_CONTROL).unwrap_or(false) {
+            held_by_flow_control(pending, seconds)
+        } else {
+            stuck(pending, seconds, Consumer::configured(seen) > 1)
+        };
+        bad.columns(Self::COLUMNS[..CITED].to_vec()).into()
     }
 }
 
@@ -146,15 +151,36 @@ fn may_be_stuck(row: &Row<'_, Consumer>, at: &Judging<'_>) -> Option<Suspicion> 
     is_suspect.then(|| Suspicion::new(Verb::HAVE, what, SECOND_LOOK))
 }
 
-fn stuck(pending: u64, seconds: i64) -> Bad {
+/// With flow control, the server waits until the client has read what was sent, however slowly it does that.
+fn held_by_flow_control(pending: u64, seconds: i64) -> Bad {
+    let step = Phrase::from("check that the subscriber of ")
+        .subject()
+        .text(" is still processing messages");
+    let time = duration_ms(seconds.saturating_mul(1000));
+    let claim = Claim::new(Verb::BE, "waiting for its client", step)
+        .run(Command::new("nats consumer info {stream} {consumer}"))
+        .detail(format!("no delivery for {time} under flow control, {}", unprocessed(pending)))
+        .concluded(
+            "it has a subscriber and uses flow control, whose state the server does not report",
+        );
+    Bad::of(Severity::Info, claim).kind("flow_control").detail("still_s", seconds)
+}
+
+fn stuck(pending: u64, seconds: i64, is_replicated: bool) -> Bad {
     let step = Phrase::from("confirm that the last delivered sequence of ")
         .subject()
         .text(" does not advance");
     let (time, pending) = (duration_ms(seconds.saturating_mul(1000)), unprocessed(pending));
     let claim = Claim::new(Verb::BE, "stuck", step)
-        .run(Command::new("nats consumer info {stream} {consumer}"))
-        .then("elect a new consumer leader. This needs more than one replica, and pauses delivery for a few seconds")
-        .run(Command::new("nats consumer cluster step-down {stream} {consumer}").changing())
+        .run(Command::new("nats consumer info {stream} {consumer}"));
+    let claim = if is_replicated {
+        claim
+            .then("elect a new consumer leader. This pauses delivery for a few seconds")
+            .run(Command::new("nats consumer cluster step-down {stream} {consumer}").changing())
+    } else {
+        claim.then("recreate the consumer so that it starts after its ack floor. Messages that were acknowledged out of order are delivered again, and an interest stream drops those that no other consumer needs")
+    };
+    let claim = claim
         .then("keep this recording for a bug report to nats-server")
         .detail(format!("no delivery for {time}, despite waiting clients and {pending}"))
         .afterwards("to find the cause, search the server logs for \"new consumer leader\" and \"NO quorum\"")

@@ -2,12 +2,14 @@
 
 use jiff::SignedDuration;
 use jiff::Timestamp;
-use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::assets::ConsumerRole;
 use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
+use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, Judged, Level, ON_CONSUMERS, Open, Outcome, RowCheck, Seen, idle_ms, scan, unprocessed,
+    Bad, Hidden, Judged, Level, ON_CONSUMERS, Open, Outcome, RowCheck, Seen, consumer_clock,
+    is_within_ack_wait, scan, unprocessed,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -49,24 +51,22 @@ impl RowCheck for WorkerStopped {
         consumer::MAX_ACK_PENDING.declared(),
         consumer::NOW.declared(),
         jetstream::NOW.declared(),
+        consumer::ACKED.declared(),
+        consumer::ACKED_AT.declared(),
+        consumer::ACK_WAIT.declared(),
+        consumer::DELIVER_SUBJECT.declared(),
     ];
 
     fn judge(seen: &Seen<'_, Consumer>, past: &mut Past, at: &Judging<'_>) -> Judged {
         let row = seen.row()?;
-        if row.get(consumer::DURABLE)?.is_empty() || row.get(consumer::PAUSED)? {
+        if ConsumerRole::of(&row)? != ConsumerRole::Durable || row.get(consumer::PAUSED)? {
             *past = Past::default();
             return Ok(Outcome::NotApplicable);
         }
-        let (delivered, pending, now) =
-            (row.get(consumer::DELIVERED)?, row.get(consumer::PENDING)?, at.context.time);
+        let (pending, now) = (row.get(consumer::PENDING)?, at.context.time);
         at.measure(seen.subject(), Reading::count("unprocessed messages", pending));
-        let has_moved = past.delivered.replace(delivered).is_some_and(|before| before < delivered);
         let is_attended = row.get(consumer::WAITING)? > 0 || row.get(consumer::PUSH_BOUND)?;
-        if is_attended || has_moved {
-            let idle = idle_ms(&row).filter(|_| !is_attended).map(SignedDuration::from_millis);
-            past.read = Some(idle.and_then(|idle| now.checked_sub(idle).ok()).unwrap_or(now));
-            past.backlog = None;
-        }
+        past.note_activity(&row, is_attended, at)?;
         // A consumer at max_ack_pending cannot deliver, whatever its client does.
         let is_blocked =
             Level::of(row.get(consumer::ACK_PENDING)?, row.get(consumer::MAX_ACK_PENDING)?)
@@ -82,23 +82,103 @@ impl RowCheck for WorkerStopped {
         if pending <= first || stopped_ms < at.settings.millis(&STOPPED_FOR) {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("check the application that reads from ")
-            .subject()
-            .text(": it may be running, but no longer pulls or subscribes");
-        let claim = Claim::new(Verb::BE, "no longer read", step).run(Command::new("nats consumer info {stream} {consumer}"))
-.then("if it is a batch job, declare its consumer under may_be_zero")
-.detail(format!("no client for {}, {}", no_less_than(stopped_ms), unprocessed(pending)))
-.afterwards(Phrase::from("to find the cause, read the logs of the clients of ").subject())
-.concluded("a client was reading before, and since then the backlog has grown without a delivery");
-        Bad::of(Severity::Warning, claim).since(read).columns(Self::COLUMNS[..5].to_vec()).into()
+        // A pull client has no request waiting while it works.
+        if is_within_ack_wait(&row) && row.get(consumer::DELIVER_SUBJECT)?.is_empty() {
+            return Err(Reason::HistoryShort.into());
+        }
+        let is_usual = stopped_ms / 2 < past.usual_pause_ms;
+        stopped(stopped_ms, pending, is_usual)
+            .since(read)
+            .columns(Self::COLUMNS[..5].to_vec())
+            .into()
     }
+}
+
+fn stopped(stopped_ms: i64, pending: u64, is_usual: bool) -> Bad {
+    let step = Phrase::from("check the application that reads from ")
+        .subject()
+        .text(": it may be running, but no longer pulls or subscribes");
+    let what = if is_usual { "read only at intervals" } else { "no longer read" };
+    let because = "a client was reading before, and since then the backlog has grown without a delivery or an ack";
+    let claim = Claim::new(Verb::BE, what, step)
+        .run(Command::new("nats consumer info {stream} {consumer}"))
+        .then("if it is a batch job, declare its consumer under may_be_zero")
+        .detail(format!("no client for {}, {}", no_less_than(stopped_ms), unprocessed(pending)))
+        .afterwards(Phrase::from("to find the cause, read the logs of the clients of ").subject())
+        .concluded(because);
+    Bad::of(if is_usual { Severity::Info } else { Severity::Warning }, claim)
 }
 
 #[derive(Default, PartialEq)]
 struct Past {
-    delivered: Option<u64>,
+    counters: Option<Counters>,
     /// When a client was last known to read.
     read: Option<Timestamp>,
     /// The unprocessed messages at the first look without a client.
     backlog: Option<u64>,
+    /// The last activity before a pause in which messages were seen waiting.
+    paused_since: Option<Timestamp>,
+    /// When a client last came back from such a pause.
+    resumed: Option<Timestamp>,
+    /// The length of that pause, or 0 if the client then stayed for longer: a batch job mostly rests.
+    usual_pause_ms: i64,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+struct Counters {
+    delivered: u64,
+    acked: u64,
+    outstanding: u64,
+}
+
+impl Past {
+    fn note_activity(
+        &mut self,
+        row: &Row<'_, Consumer>,
+        is_attended: bool,
+        at: &Judging<'_>,
+    ) -> Result<(), Hidden> {
+        let now = at.context.time;
+        let counters = Counters {
+            delivered: row.get(consumer::DELIVERED)?,
+            acked: row.get(consumer::ACKED)?,
+            outstanding: row.get(consumer::ACK_PENDING)?,
+        };
+        // A restart resets the reported times, so only the counters prove activity.
+        let has_moved = self.counters.replace(counters).is_some_and(|before| {
+            before.delivered < counters.delivered
+                || before.acked < counters.acked
+                || before.outstanding > counters.outstanding
+        });
+        let active = if is_attended { now } else { last_activity(row, now).unwrap_or(now) };
+        if !is_attended && !has_moved {
+            if row.get(consumer::PENDING)? > 0 {
+                self.paused_since.get_or_insert(self.read.unwrap_or(active));
+            }
+            return Ok(());
+        }
+        let pause_ms = self.paused_since.take().map_or(0, |since| millis_between(since, active));
+        if pause_ms >= at.settings.millis(&STOPPED_FOR) / 2 {
+            (self.resumed, self.usual_pause_ms) = (Some(active), pause_ms);
+        } else if self.resumed.is_some_and(|resumed| {
+            millis_between(resumed, active) > self.usual_pause_ms.min(LONGEST_BATCH_MS)
+        }) {
+            self.usual_pause_ms = 0;
+        }
+        (self.read, self.backlog) = (Some(active), None);
+        Ok(())
+    }
+}
+
+/// A client that reads for longer than this is expected to stay, however long it was away before.
+const LONGEST_BATCH_MS: i64 = 600_000;
+
+/// The last delivery or ack, or else the creation, on the clock of the recording.
+fn last_activity(row: &Row<'_, Consumer>, now: Timestamp) -> Option<Timestamp> {
+    let last = match row.get(consumer::DELIVERED).ok()? {
+        0 => row.get(consumer::CREATED).ok()?,
+        _ => row.get(consumer::DELIVERED_AT).ok().max(row.get(consumer::ACKED_AT).ok())?,
+    };
+    let idle_ms = millis_between(last, consumer_clock(row).ok()?);
+    now.checked_sub(SignedDuration::from_millis(idle_ms)).ok()
 }

@@ -74,6 +74,8 @@ pub(super) trait Event: 'static {
     const WHAT: &'static str;
     /// The name of the time since then.
     const READING: &'static str;
+    /// Whether it never happens with `ack_policy: none`.
+    const NEEDS_ACKS: bool = false;
 }
 
 /// Watches the time since something last happened.
@@ -113,6 +115,9 @@ impl<E: Event> Watch for Longest<E> {
     ) -> Judged {
         let (row, limit_ms) =
             (seen.row()?, i64::try_from(limit_ns / 1_000_000).unwrap_or(i64::MAX));
+        if E::NEEDS_ACKS && row.text(consumer::ACK_POLICY).is_some_and(|policy| policy == "none") {
+            return Ok(Outcome::NotApplicable);
+        }
         let now = consumer_clock(&row)?;
         let counts = [consumer::DELIVERED, consumer::ACKED, consumer::ACK_PENDING];
         let [delivered, acked, waiting] = counts.map(|column| row.get(column));

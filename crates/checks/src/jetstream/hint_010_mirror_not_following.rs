@@ -49,6 +49,7 @@ impl RowCheck for MirrorNotFollowing {
         source::FILTER.declared(),
         source::TRANSFORMS.declared(),
         source::EXTERNAL.declared(),
+        stream::DUPLICATE_WINDOW.declared(),
     ];
     const SINCE_BEFORE: bool = true;
 
@@ -91,7 +92,7 @@ fn another_source(origin: &Seen<'_, Stream>, at: &Judging<'_>) -> Judged {
     let name = origin.subject().short_name();
     let step = Phrase::from("back up the messages in ")
         .subject()
-        .text(" that are still needed, then recreate the mirror");
+        .text(" that are still needed, then recreate the mirror, which deletes them");
     let claim = Claim::new(MIRROR, Phrase::default().name(name), step)
         .run(Command::new("nats stream info {stream}"))
         .detail("the source was deleted and recreated")
@@ -118,7 +119,7 @@ fn stopped(
     let name = origin.subject().short_name();
     let step = Phrase::from("check the limits of ")
         .subject()
-        .text(", then recreate the mirror with enough room");
+        .text(", then recreate the mirror with enough room. That loses the messages that its source no longer has");
     let (sequence, behind) = (number(last), quantity(missing, "message", "messages"));
     let claim = Claim::new(MIRROR, Phrase::default().name(name), step)
         .run(Command::new("nats stream info {stream}"))

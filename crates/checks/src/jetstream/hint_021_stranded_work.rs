@@ -1,6 +1,7 @@
 //! `HINT_021`: a work queue or interest stream holds messages that no consumer will get.
 
 use jiff::Timestamp;
+use nats_hindsight_model::assets::{StreamRole, effective};
 use nats_hindsight_model::rows::tables::{
     Consumer, JetStream, Stream, consumer, jetstream, stream,
 };
@@ -50,12 +51,17 @@ impl RowCheck for StrandedWork {
         stream::MAX_MSGS.declared(),
         stream::MAX_BYTES.declared(),
         jetstream::NOW.declared(),
+        consumer::REDELIVERED.declared(),
+        consumer::ACKED_SEQ.declared(),
+        consumer::FILTER.declared(),
+        consumer::FILTERS.declared(),
+        stream::SUBJECTS.declared(),
     ];
 
     fn judge(stream: &Seen<'_, Stream>, before: &mut Option<u64>, at: &Judging<'_>) -> Judged {
         let row = stream.row()?;
-        let retention = row.get(stream::RETENTION)?;
-        if retention == "limits" {
+        let role = stream.role()?;
+        if !effective::removes_acknowledged(&row)? || role == StreamRole::Mqtt {
             return Ok(Outcome::NotApplicable);
         }
         let (earlier, messages) = (before.take(), row.get(stream::MESSAGES)?);
@@ -68,7 +74,15 @@ impl RowCheck for StrandedWork {
                 .saturating_add(one.get(consumer::PENDING)?)
                 .saturating_add(one.get(consumer::ACK_PENDING)?);
         }
-        let stranded = messages.saturating_sub(wanted);
+        let mut stranded = messages.saturating_sub(wanted);
+        let given_up = consumers.iter().map(|(_, one)| exhausted(one)).max().unwrap_or(0);
+        // A schedule is a stored message that no consumer wants, and no reply counts the schedules.
+        if role == StreamRole::Schedules && stranded > 0 {
+            if given_up == 0 {
+                return Ok(Outcome::NotApplicable);
+            }
+            stranded = stranded.min(given_up);
+        }
         at.measure(stream.subject(), Reading::count("stranded messages", stranded));
         if stranded == 0 {
             return Ok(Outcome::Ok);
@@ -79,8 +93,14 @@ impl RowCheck for StrandedWork {
         let is_passed = |(_, one): &(_, Row<'_, Consumer>)| {
             one.get(consumer::DELIVERED_SEQ).is_ok_and(|it| it >= first)
         };
-        let is_lasting =
-            earlier == Some(first) && (consumers.is_empty() || consumers.iter().any(is_passed));
+        // A long job holds the first sequence as well.
+        let may_hold_first = |(_, one): &(_, Row<'_, Consumer>)| {
+            one.get(consumer::ACK_PENDING).is_ok_and(|outstanding| outstanding > 0)
+                && one.get(consumer::ACKED_SEQ).is_ok_and(|floor| floor < first)
+        };
+        let is_lasting = earlier == Some(first)
+            && (given_up > 0 || !consumers.iter().any(may_hold_first))
+            && (consumers.is_empty() || consumers.iter().any(is_passed));
         if !is_lasting && !is_quiet(&row, &consumers)? {
             return Err(Reason::HistoryShort.into());
         }
@@ -108,15 +128,39 @@ fn is_quiet(row: &Row<'_, Stream>, consumers: &Consumers<'_>) -> Result<bool, Hi
     Ok(millis_between(last, row.above::<JetStream>().get(jetstream::NOW)?) >= QUIET_MS)
 }
 
+/// The least number of messages that reached `max_deliver`. Newer servers keep counting them as redelivered.
+fn exhausted(row: &Row<'_, Consumer>) -> u64 {
+    if !row.get(consumer::MAX_DELIVER).is_ok_and(|most| most > 0) {
+        return 0;
+    }
+    let count = |column| row.get(column).unwrap_or(0);
+    count(consumer::REDELIVERED).saturating_sub(count(consumer::ACK_PENDING))
+}
+
+/// Whether there is evidence that a consumer gave up on messages: it counts them, or it reads all subjects, is past
+/// the first message, and has made enough deliveries for that.
+fn has_given_up(row: &Row<'_, Consumer>, stream: &Row<'_, Stream>) -> Result<bool, Hidden> {
+    if exhausted(row) > 0 {
+        return Ok(true);
+    }
+    let Ok(attempts @ 1..) = u64::try_from(row.get(consumer::MAX_DELIVER)?) else {
+        return Ok(false);
+    };
+    let filter = row.get(consumer::FILTER)?;
+    let reads_all = row.get(consumer::FILTERS)?.is_empty()
+        && (filter.is_empty() || *stream.get(stream::SUBJECTS)? == [filter]);
+    let (delivered, reached) = (row.get(consumer::DELIVERED)?, row.get(consumer::DELIVERED_SEQ)?);
+    let has_retried = delivered > 0 && delivered.saturating_sub(reached) >= attempts - 1;
+    Ok(reads_all && has_retried && reached >= stream.get(stream::FIRST_SEQ)?)
+}
+
 fn finding(
     stream: &Seen<'_, Stream>,
     consumers: &Consumers<'_>,
     stranded: u64,
 ) -> Result<Bad, Hidden> {
-    let gives_up = |(_, one): &&(_, Row<'_, Consumer>)| {
-        one.get(consumer::MAX_DELIVER).is_ok_and(|it| it > 0)
-            && one.get(consumer::DELIVERED).is_ok_and(|it| it > 0)
-    };
+    let row = stream.row()?;
+    let gives_up = |(_, one): &&(_, Row<'_, Consumer>)| has_given_up(one, &row).unwrap_or(false);
     let (kind, why, step) = match consumers.iter().find(gives_up) {
         Some((_, one)) => (
             "given_up",
@@ -129,15 +173,21 @@ fn finding(
         None => (
             "unmatched",
             "no consumer will deliver them".into(),
-            "compare the consumer filters with the subjects in ",
+            "check the filters and max_deliver of the consumers against the subjects left in ",
         ),
     };
     let count = quantity(stranded, "stranded message", "stranded messages");
     let claim = Claim::new(Verb::HAVE, count, Phrase::from(step).subject())
         .run(Command::new("nats stream subjects {stream}"))
-        .then("publish them again once the cause is fixed, or delete them")
         .together("stranded messages")
         .detail(why);
+    let claim = if consumers.is_empty() {
+        claim
+    } else if stream.role()? == StreamRole::Schedules {
+        claim.then("once the cause is fixed, publish the failed messages again. Leave the schedules in place: removing one cancels it")
+    } else {
+        claim.then("once the cause is fixed, publish them again and remove the originals. A message that is only removed is never processed")
+    };
     let is_at = |used, limit| {
         Ok::<_, Hidden>(
             Level::of(stream.get(used)?, stream.get(limit)?).is_reached(FULL, &mut Open::default())

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
+use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Consumer, Stream, consumer, stream};
 use smol_str::SmolStr;
@@ -32,6 +33,9 @@ static LEAST: Threshold =
 static SETTLED: Threshold =
     Threshold::seconds("settled", 600, "time without growth after which it is over");
 
+/// Up to this many new consumers for each new connection are a fleet that starts, and not a leak.
+const PER_CLIENT: u64 = 3;
+
 struct ConsumersPileUp;
 
 impl RowCheck for ConsumersPileUp {
@@ -41,6 +45,10 @@ impl RowCheck for ConsumersPileUp {
         &[stream::CONSUMERS.declared(), consumer::NAME.declared()];
 
     fn judge(stream: &Seen<'_, Stream>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
+        // The server creates these consumers as devices subscribe.
+        if matches!(stream.role(), Ok(StreamRole::Mqtt)) {
+            return Ok(Outcome::NotApplicable);
+        }
         let (replicas, missing) = stream.replicas();
         if let Some(hidden) = missing {
             return Err(hidden);
@@ -61,6 +69,7 @@ impl RowCheck for ConsumersPileUp {
             from: count,
             last: count,
             rises: 0,
+            connections: stream.attendance().connections,
             grew: now,
         });
         if count > growth.last {
@@ -74,17 +83,25 @@ impl RowCheck for ConsumersPileUp {
         if growth.rises < 2 || count / 2 < growth.from {
             return if is_first { Err(Reason::FirstEpoch.into()) } else { Ok(Outcome::Ok) };
         }
-        let step = Phrase::from("find the client that creates consumers or watchers on ")
-            .subject()
-            .text(" and never stops them");
-        let claim = Claim::new(Verb::state("keeps", "keep", "kept"), "gaining consumers", step)
-            .run(Command::new("nats consumer report {stream}"))
-            .detail(format!("from {} to {}", number(growth.from), number(count)));
-        Bad::of(Severity::Warning, claim)
-            .detail("from", growth.from)
-            .detail("consumers", count)
-            .into()
+        finding(growth, count, stream.attendance().connections).into()
     }
+}
+
+fn finding(growth: Growth, count: u64, connections: u64) -> Bad {
+    let new_clients = connections.saturating_sub(growth.connections);
+    let is_fleet = new_clients.saturating_mul(PER_CLIENT) >= count.saturating_sub(growth.from);
+    let step = if is_fleet {
+        Phrase::from(format!("check that the {} new client connections are expected: they account for the new consumers of ", number(new_clients))).subject()
+    } else {
+        Phrase::from("find the client that creates consumers or watchers on ")
+            .subject()
+            .text(" and never stops them")
+    };
+    let claim = Claim::new(Verb::state("keeps", "keep", "kept"), "gaining consumers", step)
+        .run(Command::new("nats consumer report {stream}"))
+        .detail(format!("from {} to {}", number(growth.from), number(count)));
+    let severity = if is_fleet { Severity::Info } else { Severity::Warning };
+    Bad::of(severity, claim).detail("from", growth.from).detail("consumers", count)
 }
 
 /// The consumers of a stream since their number last fell or settled.
@@ -93,5 +110,7 @@ struct Growth {
     from: u64,
     last: u64,
     rises: u32,
+    /// The client connections of the system when it began.
+    connections: u64,
     grew: Timestamp,
 }

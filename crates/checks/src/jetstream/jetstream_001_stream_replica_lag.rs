@@ -1,5 +1,8 @@
 //! `JETSTREAM_001`: a stream replica lags behind its leader.
 
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::{JetStream, Peer, Stream, StreamPeer, jetstream, stream};
 use nats_hindsight_model::rows::{Declared, Row};
 use serde_json::json;
@@ -38,7 +41,7 @@ struct StreamReplicaLag;
 
 impl RowCheck for StreamReplicaLag {
     type Table = Stream;
-    type Past = ();
+    type Past = Members;
     const TOLD_BY: &'static [&'static str] = &["HINT_005"];
     const COLUMNS: &'static [&'static Declared] = &[
         stream::LAST_SEQ.declared(),
@@ -52,8 +55,9 @@ impl RowCheck for StreamReplicaLag {
         jetstream::NOW.declared(),
     ];
 
-    fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
+    fn judge(stream: &Seen<'_, Stream>, members: &mut Members, at: &Judging<'_>) -> Judged {
         let leader = stream.row()?;
+        members.update(&stream.context().members, at.context.time);
         let (last, messages) = (leader.get(stream::LAST_SEQ)?, leader.get(stream::MESSAGES)?);
         let share = u128::from(messages) * u128::from(at.settings.count(&SHARE)) / 100;
         let share = u64::try_from(share).unwrap_or(u64::MAX);
@@ -86,7 +90,8 @@ impl RowCheck for StreamReplicaLag {
             let lag = Reading::count("replica lag in messages", highest);
             at.measure(stream.subject(), lag.limit("threshold", most));
         }
-        let is_passing = Late::are_excused(&late, stream, at);
+        let is_passing = Late::are_excused(&late, stream, at)
+            || late.iter().all(|one| members.is_new(&one.server, at));
         match hidden {
             Some(hidden) if late.is_empty() => Err(hidden),
             _ if late.is_empty() => Ok(Outcome::Ok),
@@ -98,6 +103,31 @@ impl RowCheck for StreamReplicaLag {
                 })
             }
         }
+    }
+}
+
+/// The servers of a stream, each with the time at which it was added, if that was recorded.
+#[derive(Default, PartialEq)]
+struct Members(BTreeMap<SmolStr, Option<Timestamp>>);
+
+impl Members {
+    fn update(&mut self, names: &[SmolStr], now: Timestamp) {
+        if self.0.keys().eq(names) {
+            return;
+        }
+        let added = if self.0.is_empty() { None } else { Some(now) };
+        self.0.retain(|name, _| names.contains(name));
+        for name in names {
+            self.0.entry(name.clone()).or_insert(added);
+        }
+    }
+
+    /// A new replica has to copy the whole stream first.
+    fn is_new(&self, server: &str, at: &Judging<'_>) -> bool {
+        let added = self.0.get(server).copied().flatten();
+        added.is_some_and(|added| {
+            millis_between(added, at.context.time) < at.settings.millis(&YOUNG)
+        })
     }
 }
 

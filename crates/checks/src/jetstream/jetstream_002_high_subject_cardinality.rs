@@ -4,7 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, how_to_shrink, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -49,10 +49,11 @@ impl RowCheck for HighSubjectCardinality {
         }
         let step = Phrase::from("check whether the subjects of ")
             .subject()
-            .text(" contain IDs or timestamps, and set max_age so that old subjects expire");
+            .text(" contain IDs or timestamps");
         let (subjects, many) = (quantity(subjects, "subject", "subjects"), number(many));
         let claim = Claim::new(Verb::HAVE, "high subject cardinality", step)
             .run(Command::new("nats stream info {stream}"))
+            .then(how_to_shrink(stream.role()?))
             .detail(format!("{subjects} (threshold {many})"))
             .afterwards(
                 Phrase::from("to find the cause, check which subjects were published to ")

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, Stream, server, stream};
 use smol_str::SmolStr;
@@ -10,7 +11,7 @@ use crate::check::Check;
 use crate::jetstream::api::{self, Before, Requests};
 use crate::kit::{
     Bad, ClusterCheck, Frequency, Hidden, Judged, Level, ON_CLUSTERS, Open, Outcome, Seen, WINDOW,
-    WITH_STREAMS, Window, is_store, scan_clusters,
+    WITH_STREAMS, Window, scan_clusters,
 };
 use crate::report::{Severity, Unit};
 use crate::settings::Threshold;
@@ -97,7 +98,7 @@ fn buckets_without_direct_get(
             }
             for row in account.below::<Stream>() {
                 let name = row.get(stream::NAME)?;
-                if is_store(&name) && !row.get(stream::ALLOW_DIRECT)? {
+                if StreamRole::of(&row).holds_state() && !row.get(stream::ALLOW_DIRECT)? {
                     names.insert(name);
                 }
             }

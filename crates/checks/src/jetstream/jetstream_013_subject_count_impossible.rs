@@ -42,7 +42,7 @@ impl RowCheck for SubjectCountImpossible {
                 .subject()
                 .text(", then rebuild the replica on ")
                 .name(server)
-                .text(" as `hindsight explain JETSTREAM_013` describes");
+                .text(" as `hindsight explain JETSTREAM_013` describes. Messages that only that replica has are lost");
             let counted = format!(
                 "{} in {}",
                 quantity(subjects, "subject", "subjects"),

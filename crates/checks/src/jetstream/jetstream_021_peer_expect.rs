@@ -36,6 +36,10 @@ impl Watch for PeerExpect {
         if count == expected {
             return Ok(Outcome::Ok);
         }
-        differs(("replica", "replicas"), count, (Self::KEY, expected)).into()
+        let bad = differs(("replica", "replicas"), count, (Self::KEY, expected));
+        // During a move, the old and the new peers are all members. `OPT_SYS_026` reports one that is stuck.
+        let is_moving = count > expected
+            && stream.get(stream::REPLICAS).is_ok_and(|replicas| replicas == expected);
+        if is_moving { bad.milder().into() } else { bad.into() }
     }
 }

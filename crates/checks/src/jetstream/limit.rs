@@ -1,8 +1,9 @@
 //! Limits of streams. What it means to reach one depends on the configuration.
 
+use nats_hindsight_model::assets::{StreamRole, effective};
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
-use crate::kit::{Bad, Judged, Level, Open, Outcome, Seen};
+use crate::kit::{Bad, Judged, Level, Open, Outcome, Seen, how_to_shrink};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Suspicion, Verb};
@@ -52,7 +53,7 @@ impl Limit {
         at: &Judging<'_>,
     ) -> Judged {
         let refuses = stream.get(stream::DISCARD)? == "new";
-        let keeps_newest = !refuses && stream.get(stream::RETENTION)? == "limits";
+        let keeps_newest = !refuses && !effective::removes_acknowledged(&stream.row()?)?;
         let above = u64::try_from(self.most).is_ok_and(|most| most > 0 && self.used > most);
         // Up to the limit, being a mirror changes only the advice.
         let is_mirror = match stream.get(stream::MIRROR) {
@@ -69,7 +70,7 @@ impl Limit {
         }
         let effect = match (refuses, is_mirror) {
             (true, true) => Effect::Stops,
-            (true, false) => Effect::Refuses,
+            (true, false) => Effect::Refuses(stream.role()?),
             (false, _) => Effect::Drops,
         };
         Level::of(self.used, self.most)
@@ -80,7 +81,7 @@ impl Limit {
     fn bad(&self, effect: &Effect, level: Level) -> Bad {
         let Self { unit, is_full, setting, .. } = *self;
         let (kind, now, at_limit) = match effect {
-            Effect::Refuses => ("refuses", "rejecting new messages", "rejects new messages"),
+            Effect::Refuses(_) => ("refuses", "rejecting new messages", "rejects new messages"),
             Effect::Stops => ("stops", "no longer mirroring", "stops mirroring"),
             Effect::Drops => (
                 "drops",
@@ -111,6 +112,10 @@ impl Limit {
                 Phrase::from("to find the cause, compare the publish and consume rates of ")
                     .subject(),
             );
+        let claim = match effect {
+            Effect::Refuses(role) => claim.then(format!("to make room: {}", how_to_shrink(*role))),
+            Effect::Stops | Effect::Drops => claim,
+        };
         let summary = format!(
             "the stream is at {percent} % of {setting} ({used}); at the limit it {at_limit}"
         );
@@ -120,7 +125,7 @@ impl Limit {
 
 /// What happens at the limit.
 enum Effect {
-    Refuses,
+    Refuses(StreamRole),
     Stops,
     Drops,
 }
@@ -131,8 +136,8 @@ impl Effect {
         const INFO: &str = "nats stream info {stream}";
         let raise = || Phrase::from(format!("raise {setting} of ")).subject();
         match self {
-            Self::Refuses => (raise().text(", or remove messages that are no longer needed"), INFO),
-            Self::Stops => (raise().text(", and recreate the mirror if it does not resume"), INFO),
+            Self::Refuses(_) => (raise().text(", or make room in it"), INFO),
+            Self::Stops => (raise().text(", and recreate the mirror if it does not resume. That loses the messages that its origin no longer has"), INFO),
             Self::Drops => (
                 Phrase::from("find the consumer of ")
                     .subject()

@@ -10,6 +10,7 @@ mod hint_017_stream_under_replicated;
 mod hint_021_stranded_work;
 mod hint_024_streams_vanished;
 mod hint_027_consumers_pile_up;
+mod hint_034_mqtt_sessions_offline;
 mod jetstream_001_stream_replica_lag;
 mod jetstream_002_high_subject_cardinality;
 mod jetstream_003_stream_message_limit;
@@ -55,6 +56,7 @@ pub const CHECKS: &[&Check] = &[
     &hint_021_stranded_work::CHECK,
     &hint_024_streams_vanished::CHECK,
     &hint_027_consumers_pile_up::CHECK,
+    &hint_034_mqtt_sessions_offline::CHECK,
     &jetstream_001_stream_replica_lag::CHECK,
     &jetstream_002_high_subject_cardinality::CHECK,
     &jetstream_003_stream_message_limit::CHECK,

@@ -5,9 +5,12 @@ use nats_hindsight_model::rows::tables::{Source, Stream, source, stream};
 
 use super::hint_010_mirror_not_following::CONTACT;
 use super::origin::{Known, sources};
-use crate::kit::{Bad, Judged, Outcome, Seen};
+use crate::kit::{Bad, Hidden, Judged, Outcome, Seen};
 use crate::report::{Severity, Subject};
-use crate::verdict::{Claim, Command, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Command, Phrase, Reason, Verb, millis_between};
+
+/// The two streams may be led by servers whose clocks differ.
+const CLOCK_TOLERANCE_MS: i64 = 500;
 
 /// `before` has its last sequence if it lacked messages in the epoch before, and else 0 for the messages.
 pub(super) fn judge(copy: &Seen<'_, Stream>, before: &mut Known) -> Judged {
@@ -21,10 +24,17 @@ pub(super) fn judge(copy: &Seen<'_, Stream>, before: &mut Known) -> Judged {
         else {
             continue;
         };
+        // A duplicate window drops the messages whose ids came from another source before.
+        if row.get(stream::DUPLICATE_WINDOW)? > 0 && !is_new_since_last_copy(&row, &origin)? {
+            continue;
+        }
         is_judged = true;
         // A copy stores a message later than its origin did.
+        let tolerance_ms =
+            if is_new_since_last_copy(&row, &origin)? { 0 } else { CLOCK_TOLERANCE_MS };
         let is_newer = origin.get(stream::MESSAGES)? > 0
-            && origin.get(stream::LAST_TS)? > row.get(stream::LAST_TS)?;
+            && millis_between(row.get(stream::LAST_TS)?, origin.get(stream::LAST_TS)?)
+                > tolerance_ms;
         // A copy that has nothing yet may be meant to start later.
         if is_newer
             && last > 0
@@ -49,6 +59,15 @@ pub(super) fn judge(copy: &Seen<'_, Stream>, before: &mut Known) -> Judged {
     finding(copy, &origin, &one)
 }
 
+/// Whether a source was created after the stream stored its last message. One that is merely younger than the stream
+/// may have been added later, and not recreated.
+fn is_new_since_last_copy(
+    copy: &Row<'_, Stream>,
+    origin: &Seen<'_, Stream>,
+) -> Result<bool, Hidden> {
+    Ok(origin.row()?.get(stream::CREATED).ok() > Some(copy.get(stream::LAST_TS)?))
+}
+
 fn finding(copy: &Seen<'_, Stream>, origin: &Seen<'_, Stream>, one: &Row<'_, Source>) -> Judged {
     let (name, row) = (origin.subject().short_name(), copy.row()?);
     let is_recreated = origin.get(stream::CREATED).ok() > row.get(stream::CREATED).ok();
@@ -56,7 +75,7 @@ fn finding(copy: &Seen<'_, Stream>, origin: &Seen<'_, Stream>, one: &Row<'_, Sou
         .name(name)
         .text(" from ")
         .subject()
-        .text(", and add it again with a start time");
+        .text(", and add it again with a start time. Messages before that time are skipped, and later ones may be copied twice");
     let why = if is_recreated {
         "the source was recreated, and its sequences start again"
     } else {

@@ -42,6 +42,8 @@ pub(crate) struct Attendance {
     lame_ducks: BTreeSet<SmolStr>,
     /// Cluster of each known server.
     clusters: BTreeMap<SmolStr, SmolStr>,
+    /// The client connections of all servers that answered.
+    pub(crate) connections: u64,
 }
 
 /// A process that answered.
@@ -61,6 +63,7 @@ impl Attendance {
             let version = server.version.as_ref().map(|version| version.value.clone());
             let process = Process { id: id.clone(), version, age_ms: server.age_ms };
             all.answered.insert(server.name.clone(), process);
+            all.connections = all.connections.saturating_add(server.connections.unwrap_or(0));
             let cluster = server.cluster.clone().unwrap_or_else(|| server.name.clone());
             all.clusters.insert(server.name.clone(), cluster);
         }

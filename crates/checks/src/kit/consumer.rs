@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::View;
+use nats_hindsight_model::assets::effective;
 use nats_hindsight_model::intake::UNKNOWN_TIME;
 use nats_hindsight_model::rows::tables::{
     Consumer, ConsumerPeer, JetStream, Peer, Stream, consumer, jetstream, stream,
@@ -57,6 +58,16 @@ pub(crate) fn idle_ms(row: &Row<'_, Consumer>) -> Option<i64> {
 /// Whether the last delivery of a consumer is known to be at least so long ago.
 pub(crate) fn is_idle(row: &Row<'_, Consumer>, for_ms: i64) -> bool {
     idle_ms(row).is_some_and(|idle| idle >= for_ms)
+}
+
+/// Whether a client may still be working on the messages that it took. In-progress acks restart `ack_wait`, and the
+/// server reports them as the last delivery. The check has to declare `ack_pending`, `ack_wait` and the columns of
+/// [`idle_ms`].
+pub(crate) fn is_within_ack_wait(row: &Row<'_, Consumer>) -> bool {
+    let (Some(idle), Ok(ack_wait)) = (idle_ms(row), effective::ack_wait_ms(row)) else {
+        return false;
+    };
+    idle < ack_wait && row.get(consumer::ACK_PENDING).is_ok_and(|outstanding| outstanding > 0)
 }
 
 impl<'a> Seen<'a, Stream> {
@@ -265,10 +276,9 @@ fn entry(
     Some(Entry { subject: Arc::new(subject(stream.subject(), rows.first()?.0)?), row, context })
 }
 
-/// How many replicas a consumer should have. It has as many as its stream unless it says otherwise.
+/// How many replicas a consumer should have.
 fn configured(row: &Row<'_, Consumer>) -> u64 {
-    let own = row.get(consumer::REPLICAS).ok().filter(|replicas| *replicas > 0);
-    own.or_else(|| row.above::<Stream>().get(stream::REPLICAS).ok())
+    effective::consumer_replicas(row)
         .unwrap_or_else(|| listed_members::<_, ConsumerPeer>(row, row.text(consumer::LEADER)))
 }
 

@@ -8,6 +8,7 @@
 //! | `entries` | every subject that should have a row, and the row that speaks for it |
 //! | `server`, `account`, `gateway`, `leaf`, `stream`, `consumer`, `meta` | these subjects in each table |
 //! | `jetstream_account`, `account_counters` | accounts with JetStream and their streams; what servers count per account |
+//! | `shrinking` | how a stream of each role can be made smaller |
 //! | `raft` | the Raft groups of streams, consumers and the meta group |
 //! | `folds` | a long time in a few numbers: still, always, share and rising |
 //! | `window` | counts within a span of time, however often the system is recorded |
@@ -53,6 +54,7 @@ mod raft;
 mod routes;
 mod rows;
 mod server;
+mod shrinking;
 mod storage;
 mod stream;
 #[cfg(test)]
@@ -71,7 +73,7 @@ pub(crate) use cluster::{
     ClusterCheck, ON_CLUSTERS, all_answered, cluster_of, judge_clusters, scan_clusters,
 };
 pub(crate) use consumer::{
-    ON_CONSUMERS, SECOND_LOOK, consumer_clock, idle_ms, is_idle, unprocessed,
+    ON_CONSUMERS, SECOND_LOOK, consumer_clock, idle_ms, is_idle, is_within_ack_wait, unprocessed,
 };
 pub(crate) use counter::{Counter, HOUR_MS, PER_HOUR, Trouble, TroubleCounter};
 pub(crate) use ended::Ended;
@@ -99,8 +101,9 @@ pub(crate) use raft::ON_RAFT_GROUPS;
 pub(crate) use routes::{Mesh, ON_ROUTES, Pair, RouteCheck, scan_routes};
 pub(crate) use rows::{scan, scan_both};
 pub(crate) use server::{ON_CLIENTS, ON_HEALTH, ON_SERVER_LOAD, ON_SERVER_STREAMS, ON_SERVERS};
+pub(crate) use shrinking::how_to_shrink;
 pub(crate) use storage::{Storage, WITH_STREAMS};
-pub(crate) use stream::{ON_STREAMS, is_store, member_count, stored_bytes};
+pub(crate) use stream::{ON_STREAMS, member_count, stored_bytes};
 pub(crate) use user::{Joined as Users, Login, ON_USERS, USER_COLUMNS, UserCheck, scan_users};
 pub(crate) use window::{Events, Excess, Frequency, WINDOW, Window};
 

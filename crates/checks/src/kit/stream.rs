@@ -5,8 +5,11 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::View;
-use nats_hindsight_model::rows::tables::{JetStream, Peer, Stream, StreamPeer, stream};
-use nats_hindsight_model::rows::{Cell, Column, Declared, Row, Table, Value as _};
+use nats_hindsight_model::assets::StreamRole;
+use nats_hindsight_model::rows::tables::{
+    AccountDetail, JetStream, Peer, Stream, StreamPeer, stream,
+};
+use nats_hindsight_model::rows::{Cell, Column, Declared, KeptRow, Row, Table, Value as _};
 use nats_hindsight_model::streams::{self, StreamKey};
 use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::lines::{CaptureLine, Status};
@@ -42,11 +45,6 @@ pub(crate) const ON_STREAMS: Check = Check {
     page: "",
 };
 
-/// Whether a stream holds a key-value bucket, an object store or the state of MQTT.
-pub(crate) fn is_store(name: &str) -> bool {
-    ["KV_", "OBJ_", "$MQTT_"].iter().any(|of| name.starts_with(of))
-}
-
 /// The bytes of a stream on all its replicas.
 pub(crate) fn stored_bytes(row: &Row<'_, Stream>) -> Result<u64, Hidden> {
     Ok(row.get(stream::BYTES)?.saturating_mul(row.get(stream::REPLICAS)?))
@@ -57,6 +55,11 @@ impl<'a> Seen<'a, Stream> {
     pub(crate) fn any_row(&self) -> Result<Row<'a, Stream>, Hidden> {
         let first = self.described().next().or(self.context().told.first());
         self.row().or_else(|hidden| first.map_or(Err(hidden), ToldRow::read))
+    }
+
+    /// What it is used for.
+    pub(crate) fn role(&self) -> Result<StreamRole, Hidden> {
+        Ok(StreamRole::of(&self.any_row()?))
     }
 
     /// The row of the replica on a server, if that server told it.
@@ -132,6 +135,8 @@ pub(crate) struct Replicas {
     pub(crate) members: Vec<SmolStr>,
     /// How many it should have.
     configured: u64,
+    /// The details of its account, if the check declares that endpoint.
+    pub(crate) account: Option<KeptRow>,
 }
 
 impl Entity for Stream {
@@ -145,6 +150,9 @@ impl Entity for Stream {
 
     fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {
         let streams = view.streams();
+        let details = view.replies::<AccountDetail>();
+        let accounts: BTreeMap<&SmolStr, Row<'_, AccountDetail>> =
+            details.filter_map(|reply| Some((reply.scope?.account.as_ref()?, reply.row))).collect();
         let entry = |(key, stream): (&StreamKey, &streams::Stream)| {
             let told: Vec<ToldRow> = stream.replicas.iter().map(told).collect();
             let candidates = candidates(stream, &told);
@@ -166,10 +174,11 @@ impl Entity for Stream {
             let silent = stream.silent.iter().map(|silent| &silent.name);
             let mut members: Vec<SmolStr> = named.chain(silent).cloned().collect();
             members.sort();
+            let account = accounts.get(&key.account).map(Row::keep);
             Entry {
                 subject: Arc::new(subject(key)),
                 row,
-                context: Replicas { told, members, configured },
+                context: Replicas { told, members, configured, account },
             }
         };
         let all = &streams.streams;

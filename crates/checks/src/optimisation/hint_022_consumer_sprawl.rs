@@ -82,7 +82,7 @@ impl RowCheck for ConsumerSprawl {
         let count = all.len() as u64;
         let step = Phrase::from("find the application that creates consumers named ")
             .name(&name)
-            .text(", and give it one name or an inactive_threshold");
+            .text(", and give it one name or an inactive_threshold, after which an unused consumer is deleted and loses its position");
         let claim = Claim::new(
             Verb::HAVE,
             quantity(count, "unused durable consumer", "unused durable consumers"),

@@ -1,5 +1,6 @@
 //! `OPT_BALANCE_007`: the leader of a stream also leads most of its consumers.
 
+use nats_hindsight_model::assets::effective;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, consumer, stream};
 
@@ -46,7 +47,7 @@ impl RowCheck for StreamConsumerCoLocation {
         }
         let mut consumers = stream.consumers()?;
         consumers.retain(|(_, one)| {
-            one.get(consumer::REPLICAS).is_ok_and(|own| own != 1)
+            effective::consumer_replicas(one).is_some_and(|replicas| replicas > 1)
                 && one.text(consumer::GROUP).is_some()
         });
         let (leader, all) = (stream.get(stream::LEADER)?, consumers.len() as u64);

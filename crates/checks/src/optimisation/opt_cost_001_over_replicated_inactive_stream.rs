@@ -5,7 +5,7 @@ use nats_hindsight_model::rows::tables::{Consumer, Stream, consumer, jetstream, 
 
 use super::unused::is_unwritten;
 use crate::check::Check;
-use crate::kit::{Bad, Gain, Judged, ON_STREAMS, Outcome, RowCheck, Seen, idle_ms, is_store, scan};
+use crate::kit::{Bad, Gain, Judged, ON_STREAMS, Outcome, RowCheck, Seen, idle_ms, scan};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -46,7 +46,7 @@ impl RowCheck for OverReplicatedInactiveStream {
 
     fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
         let (row, limit) = (stream.row()?, at.settings.millis(&IDLE_AFTER));
-        if stream.get(stream::SEALED)? || is_store(stream.subject().short_name()) {
+        if stream.get(stream::SEALED)? || stream.role()?.holds_state() {
             return Ok(Outcome::NotApplicable);
         }
         let replicas = row.get(stream::REPLICAS)?;
@@ -57,7 +57,7 @@ impl RowCheck for OverReplicatedInactiveStream {
         }
         let step = Phrase::from("if ")
             .subject()
-            .text(" must be kept, back it up and reduce it to one replica");
+            .text(" must be kept, back it up and reduce it to one replica. It is then offline whenever that server is, and is lost with its storage");
         let claim = Claim::new(Verb::HAVE, format!("{replicas} replicas without traffic"), step)
             .run(Command::new("nats stream info {stream}"))
             .together("replicas without traffic")

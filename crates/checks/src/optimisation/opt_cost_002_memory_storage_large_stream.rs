@@ -47,11 +47,10 @@ impl RowCheck for MemoryStorageLargeStream {
         } else {
             ""
         };
-        let step = Phrase::from("check whether ")
-            .subject()
-            .text(" needs memory storage, and recreate it with file storage if not");
+        let step = Phrase::from("check whether ").subject().text(" needs memory storage");
         let claim = Claim::new(Verb::BE, "large for memory storage", step)
             .run(Command::new("nats stream info {stream}"))
+            .then("if not, copy it into a new stream with file storage. The storage type cannot be edited, and deleting the stream loses its messages and consumers")
             .detail(format!("{}{risk}", bytes(size)))
             .explained_by("OPT_IDLE_002", Subject::clone(stream.subject()));
         Bad::of(Severity::Info, claim).gain(stored_bytes(&row)?, Gain::Memory).into()

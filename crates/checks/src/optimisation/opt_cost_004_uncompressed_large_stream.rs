@@ -1,5 +1,6 @@
 //! `OPT_COST_004`: a large file stream is not compressed.
 
+use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
@@ -35,7 +36,8 @@ impl RowCheck for UncompressedLargeStream {
 
     fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
         let row = stream.row()?;
-        if row.get(stream::STORAGE)? != "file" || stream.subject().short_name().starts_with("OBJ_")
+        if row.get(stream::STORAGE)? != "file"
+            || matches!(stream.role()?, StreamRole::ObjectStore | StreamRole::Mqtt)
         {
             return Ok(Outcome::NotApplicable);
         }

@@ -8,9 +8,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 
 use super::account_of;
 use crate::check::Check;
-use crate::kit::{
-    Bad, Gain, Judged, ON_STREAMS, Outcome, RowCheck, Seen, is_store, scan, stored_bytes,
-};
+use crate::kit::{Bad, Gain, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan, stored_bytes};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb, millis_between};
@@ -56,7 +54,7 @@ impl RowCheck for InactiveStream {
     ];
 
     fn judge(stream: &Seen<'_, Stream>, reads: &mut Reads, at: &Judging<'_>) -> Judged {
-        if stream.get(stream::SEALED)? || is_store(stream.subject().short_name()) {
+        if stream.get(stream::SEALED)? || stream.role()?.holds_state() {
             return Ok(Outcome::NotApplicable);
         }
         let (row, limit) = (stream.row()?, at.settings.millis(&IDLE_AFTER));

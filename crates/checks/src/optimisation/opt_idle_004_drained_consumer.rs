@@ -1,13 +1,12 @@
 //! `OPT_IDLE_004`: a consumer of an inactive stream has nothing left to process.
 
+use nats_hindsight_model::assets::{ConsumerRole, StreamRole};
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream, stream};
 
 use super::unused::is_unwritten;
 use crate::check::Check;
-use crate::kit::{
-    Bad, Gain, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, idle_ms, is_store, scan,
-};
+use crate::kit::{Bad, Gain, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, idle_ms, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -48,8 +47,7 @@ impl RowCheck for DrainedConsumer {
 
     fn judge(seen: &Seen<'_, Consumer>, (): &mut (), at: &Judging<'_>) -> Judged {
         let (row, stream, limit) = (seen.row()?, seen.stream()?, at.settings.millis(&IDLE_AFTER));
-        if row.get(consumer::DURABLE)?.is_empty()
-            || is_store(seen.subject().named("stream").unwrap_or_default())
+        if ConsumerRole::of(&row)? != ConsumerRole::Durable || StreamRole::of(&stream).holds_state()
         {
             return Ok(Outcome::NotApplicable);
         }

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use nats_hindsight_model::View;
+use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{AccountCounters, Consumer, account::counters, consumer};
 use nats_hindsight_snapshot::Endpoint;
@@ -75,6 +76,10 @@ fn judge(
     at: &Judging<'_>,
 ) -> Judged {
     let row = seen.row()?;
+    // A mirror is there to serve the clients near it, and the server places the consumers of MQTT.
+    if matches!(StreamRole::of(&row.above()), StreamRole::Mirror | StreamRole::Mqtt) {
+        return Ok(Outcome::NotApplicable);
+    }
     let own = seen
         .subject()
         .named("cluster")

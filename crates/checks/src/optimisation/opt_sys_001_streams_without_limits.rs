@@ -1,12 +1,12 @@
 //! `OPT_SYS_001`: a stream has no retention limits.
 
+use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::tables::{Account, Stream, stream};
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, Gain, Grouped as _, Judged, ON_STREAMS, Outcome, RowCheck, Seen, is_store, scan,
-    stored_bytes,
+    Bad, Gain, Grouped as _, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan, stored_bytes,
 };
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -22,6 +22,9 @@ pub(super) static CHECK: Check = Check {
     page: include_str!("opt_sys_001_streams_without_limits.md"),
     ..ON_STREAMS
 };
+
+/// A work queue or interest stream with fewer messages is drained by its consumers.
+const BACKLOG: u64 = 1000;
 
 struct StreamsWithoutLimits;
 
@@ -39,10 +42,11 @@ impl RowCheck for StreamsWithoutLimits {
         stream::STORAGE.declared(),
         stream::account::MAX_STORAGE.declared(),
         stream::account::MAX_MEMORY.declared(),
+        stream::ALLOW_MSG_TTL.declared(),
     ];
 
     fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
-        if stream.get(stream::SEALED)? || is_store(stream.subject().short_name()) {
+        if stream.get(stream::SEALED)? || stream.role()?.holds_state() {
             return Ok(Outcome::NotApplicable);
         }
         let limits = [
@@ -53,13 +57,14 @@ impl RowCheck for StreamsWithoutLimits {
         if stream.get(stream::MAX_AGE)? > 0 || limits.iter().any(|limit| *limit > 0) {
             return Ok(Outcome::Ok);
         }
+        let is_queue = matches!(stream.role()?, StreamRole::WorkQueue | StreamRole::Interest);
+        let is_drained = is_queue && stream.get(stream::MESSAGES)? < BACKLOG;
+        if is_drained || stream.get(stream::ALLOW_MSG_TTL).unwrap_or(false) {
+            return Ok(Outcome::Ok);
+        }
         let bytes = stream.get(stream::BYTES)?;
         at.measure(stream.subject(), Reading::bytes("stream size", bytes));
-        let step = Phrase::from("set max_age or max_bytes on ").subject().text(
-            ". The command only previews a max_age of 30 days; applying it would delete older messages",
-        );
-        let claim = Claim::new(Verb::HAVE, "no retention limits", step)
-            .run(Command::new("nats stream edit {stream} --max-age=30d --dry-run"))
+        let claim = claim(is_queue)
             // An inactive stream does not grow, so limits are the lesser question.
             .same_as("OPT_IDLE_002")
             .explained_by_any(
@@ -74,6 +79,20 @@ impl RowCheck for StreamsWithoutLimits {
         );
         Bad::new(Severity::Info, claim, summary).gain(gain, Gain::Bytes).into()
     }
+}
+
+fn claim(is_queue: bool) -> Claim {
+    let claim = |step| Claim::new(Verb::HAVE, "no retention limits", step);
+    if is_queue {
+        let step = Phrase::from("set the discard policy of ").subject().text(
+            " to new, and max_bytes above its current size. At the limit, publishers then get an error and no unprocessed message is lost",
+        );
+        return claim(step).run(Command::new("nats stream info {stream}"));
+    }
+    let step = Phrase::from("set max_age or max_bytes on ").subject().text(
+        ". The command only previews a max_age of 30 days; applying it would delete older messages",
+    );
+    claim(step).run(Command::new("nats stream edit {stream} --max-age=30d --dry-run"))
 }
 
 /// What stops the growth of a stream without limits.

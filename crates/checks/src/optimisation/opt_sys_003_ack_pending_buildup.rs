@@ -1,16 +1,20 @@
 //! `OPT_SYS_003`: a consumer is at or near `max_ack_pending`.
 
-use nats_hindsight_model::rows::Declared;
+use jiff::Timestamp;
+use nats_hindsight_model::assets::{ConsumerRole, effective};
 use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
+use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
 use crate::kit::{
-    Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen, is_idle, scan,
-    unprocessed,
+    Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen, idle_ms, is_idle,
+    scan, unprocessed,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Suspicion, Verb};
+use crate::verdict::{
+    Claim, Command, Judging, Phrase, Reading, Reason, Suspicion, Verb, millis_between,
+};
 use crate::words::number;
 
 pub(super) static CHECK: Check = Check {
@@ -37,15 +41,17 @@ const BY_DESIGN: u64 = 10;
 /// Even such a consumer is suspect if it has delivered nothing for so long.
 const IDLE_MS: i64 = 60_000;
 
-/// Number of the columns that are evidence. The others are read only for a single epoch.
+/// The time that clients which have acknowledged before get for a full batch: the default `ack_wait`.
+const BATCH_MS: i64 = 30_000;
+
+/// Number of the columns that are evidence. The others tell work in progress from a stall.
 const CITED: usize = 5;
 
 struct AckPendingBuildup;
 
 impl RowCheck for AckPendingBuildup {
     type Table = Consumer;
-    /// The last message that was delivered and the last acknowledgement, while clients were near the limit.
-    type Past = Option<(u64, u64)>;
+    type Past = Option<AtLimit>;
     const COLUMNS: &'static [&'static Declared] = &[
         consumer::MAX_ACK_PENDING.declared(),
         consumer::ACK_PENDING.declared(),
@@ -55,13 +61,19 @@ impl RowCheck for AckPendingBuildup {
         consumer::DELIVERED_AT.declared(),
         consumer::NOW.declared(),
         jetstream::NOW.declared(),
+        consumer::DELIVERED.declared(),
+        consumer::ACK_WAIT.declared(),
+        consumer::REDELIVERED.declared(),
+        consumer::PAUSED.declared(),
+        consumer::PUSH_BOUND.declared(),
     ];
     const TOLD_BY: &'static [&'static str] = &["CONSUMER_006"];
 
     fn judge(seen: &Seen<'_, Consumer>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
         let row = seen.row()?;
         let most = u64::try_from(row.get(consumer::MAX_ACK_PENDING)?).unwrap_or(0);
-        if most == 0 {
+        if most == 0 || is_resting(&row) {
+            *past = None;
             return Ok(Outcome::NotApplicable);
         }
         let (taken, waiting) = (row.get(consumer::ACK_PENDING)?, row.get(consumer::PENDING)?);
@@ -70,18 +82,26 @@ impl RowCheck for AckPendingBuildup {
         let acks = || format!("{} of {}", number(taken), number(most));
         let share = u128::from(taken) * 100 / u128::from(most);
         let is_near = waiting > 0 && share >= u128::from(at.settings.count(&SHARE));
-        let now = row.get(consumer::DELIVERED_SEQ).ok().zip(row.get(consumer::ACKED).ok());
-        let before = std::mem::replace(past, now.filter(|_| is_near));
+        let before = past.take();
         if !is_near {
             return Ok(Outcome::Ok);
-        } else if now.is_some() && before == now && taken >= most {
+        }
+        *past = AtLimit::of(&row, before, at.context.time);
+        let is_still = before.zip(*past).is_some_and(|(before, now)| {
+            before.delivered_seq == now.delivered_seq && before.acked == now.acked
+        });
+        let is_usual = most <= BY_DESIGN || past.is_some_and(|now| now.has_progressed);
+        let watched_ms = past.map_or(0, |now| millis_between(now.since, at.context.time));
+        let is_working = is_working(&row, idle_ms(&row).unwrap_or(0).max(watched_ms), is_usual);
+        if is_still && taken >= most && !is_working {
             return stalled(&acks(), waiting).columns(Self::COLUMNS[..CITED].to_vec()).into();
         } else if at.context.previous.is_none() {
-            let is_at_limit = taken >= most && (most > BY_DESIGN || is_idle(&row, IDLE_MS));
+            let is_at_limit =
+                taken >= most && (most > BY_DESIGN || (!is_working && is_idle(&row, IDLE_MS)));
             return Err(Hidden::from(Reason::FirstEpoch)
                 .suspecting(is_at_limit.then(|| at_limit(&acks(), waiting))));
         }
-        if now.is_none() {
+        if past.is_none() {
             Err(Reason::FieldUnseen.into())
         } else if most > BY_DESIGN {
             slow(&acks(), waiting, taken >= most).columns(Self::COLUMNS[..CITED].to_vec()).into()
@@ -89,6 +109,60 @@ impl RowCheck for AckPendingBuildup {
             Ok(Outcome::Ok)
         }
     }
+}
+
+/// Where a consumer stood while it was at or near its limit.
+#[derive(Clone, Copy, PartialEq)]
+struct AtLimit {
+    delivered_seq: u64,
+    acked: u64,
+    delivered_at: Option<Timestamp>,
+    /// The first epoch with this delivery. It stands in for the time of the delivery, which a restart loses.
+    since: Timestamp,
+    /// Whether acks or in-progress acks arrived during that time, as from a pool of workers that are all busy.
+    has_progressed: bool,
+}
+
+impl AtLimit {
+    fn of(row: &Row<'_, Consumer>, before: Option<Self>, now: Timestamp) -> Option<Self> {
+        let (delivered_seq, acked) =
+            (row.get(consumer::DELIVERED_SEQ).ok()?, row.get(consumer::ACKED).ok()?);
+        let delivered_at = row.get(consumer::DELIVERED_AT).ok();
+        let has_progressed = before.is_some_and(|before| {
+            // Text of the `nats` tool rounds the time, so a small step proves nothing.
+            let is_later = before
+                .delivered_at
+                .zip(delivered_at)
+                .is_some_and(|(was, is)| millis_between(was, is) > 2000);
+            let is_extended = is_later && before.delivered_seq == delivered_seq;
+            before.has_progressed || before.acked < acked || is_extended
+        });
+        let same = before.filter(|before| {
+            before.delivered_seq == delivered_seq && before.delivered_at == delivered_at
+        });
+        let since = same.map_or(now, |before| before.since);
+        Some(Self { delivered_seq, acked, delivered_at, since, has_progressed })
+    }
+}
+
+/// Whether it is not expected to deliver: it is paused, or belongs to an MQTT device that is offline.
+fn is_resting(row: &Row<'_, Consumer>) -> bool {
+    let is_session = matches!(ConsumerRole::of(row), Ok(ConsumerRole::MqttSession));
+    row.get(consumer::PAUSED).unwrap_or(false)
+        || (is_session && !row.get(consumer::PUSH_BOUND).unwrap_or(true))
+}
+
+/// Whether clients may be busy with their first attempt at the outstanding messages. They get all of `ack_wait` if
+/// being at the limit is usual for them.
+fn is_working(row: &Row<'_, Consumer>, held_ms: i64, is_usual: bool) -> bool {
+    let count = |column| row.get(column).unwrap_or(0);
+    // `num_redelivered` also counts older messages that reached max_deliver.
+    let above_floor = count(consumer::DELIVERED).saturating_sub(count(consumer::ACKED));
+    let is_retrying =
+        count(consumer::REDELIVERED) > 0 && above_floor > count(consumer::ACK_PENDING);
+    let is_recent_batch = count(consumer::ACKED) > 0 && held_ms < BATCH_MS;
+    let is_in_time = effective::ack_wait_ms(row).is_ok_and(|ack_wait| held_ms < ack_wait);
+    is_in_time && !is_retrying && (is_usual || is_recent_batch)
 }
 
 const INFO: &str = "nats consumer info {stream} {consumer}";

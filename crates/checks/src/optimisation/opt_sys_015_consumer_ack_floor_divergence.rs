@@ -32,8 +32,7 @@ struct ConsumerAckFloorDivergence;
 
 impl RowCheck for ConsumerAckFloorDivergence {
     type Table = Consumer;
-    /// The ack floor, and the deliveries when it was first seen far behind.
-    type Past = Option<(u64, u64)>;
+    type Past = Option<HeldFloor>;
     const COLUMNS: &'static [&'static Declared] = &[
         consumer::ACKED_SEQ.declared(),
         consumer::ACKED.declared(),
@@ -41,6 +40,8 @@ impl RowCheck for ConsumerAckFloorDivergence {
         consumer::DELIVERED_SEQ.declared(),
         consumer::ACK_PENDING.declared(),
         consumer::ACK_POLICY.declared(),
+        consumer::REDELIVERED.declared(),
+        consumer::MAX_DELIVER.declared(),
     ];
 
     fn judge(seen: &Seen<'_, Consumer>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
@@ -55,32 +56,62 @@ impl RowCheck for ConsumerAckFloorDivergence {
             .saturating_sub(row.get(consumer::ACKED)?)
             .min(row.get(consumer::DELIVERED_SEQ)?.saturating_sub(floor));
         let acked = above.saturating_sub(outstanding);
-        let before = past.take().filter(|(was, _)| *was == floor);
+        let before = past.take().filter(|before| before.floor == floor);
         if acked < at.settings.count(&BEHIND) {
             return Ok(Outcome::Ok);
         }
-        let (_, first) = *past.insert(before.unwrap_or((floor, delivered)));
+        let first = before.map_or(delivered, |before| before.delivered);
+        let has_redelivered = row.get(consumer::REDELIVERED)? > 0;
+        *past = Some(HeldFloor { floor, delivered: first, has_redelivered });
         if delivered == first {
             return Err(Reason::HistoryShort.into());
         }
-        let (kind, why) = if outstanding > 0 {
-            ("poisoned", "is never acknowledged")
+        // The retry of some other message shows in one epoch, and one that keeps failing in all.
+        let keeps_failing = has_redelivered && before.is_some_and(|before| before.has_redelivered);
+        let (message, later) =
+            (format!("a message after sequence {}", number(floor)), number(acked));
+        let bad = if outstanding == 0 {
+            if row.get(consumer::MAX_DELIVER)? <= 0 {
+                return Err(Reason::Contradiction.into());
+            }
+            let detail =
+                format!("{message} reached max_deliver, {later} later ones are acknowledged");
+            let claim =
+                stuck(floor).detail(detail).explained_by_any("HINT_021", seen.stream_subject());
+            Bad::of(Severity::Warning, claim).kind("given_up")
+        } else if keeps_failing {
+            let detail = format!("{message} is never acknowledged, {later} later ones are");
+            Bad::of(Severity::Warning, stuck(floor).detail(detail)).kind("poisoned")
         } else {
-            ("given_up", "reached max_deliver")
+            let step = Phrase::from("if no job of ")
+                .subject()
+                .text(" should take this long, check the client that holds the message");
+            let claim = Claim::new(Verb::HAVE, "a long-running message", step)
+                .run(Command::new(INFO))
+                .detail(format!(
+                    "{message} is still outstanding, {later} later ones are acknowledged"
+                ));
+            Bad::of(Severity::Info, claim).kind("in_progress")
         };
-        let step = Phrase::from("find out why the clients of ")
-            .subject()
-            .text(&format!(" cannot process the first message after sequence {floor}"));
-        let claim = Claim::new(Verb::HAVE, "a stuck ack floor", step)
-            .run(Command::new("nats consumer info {stream} {consumer}"))
-            .detail(
-                format!(
-                    "a message after sequence {} {why}, {} later ones are",
-                    number(floor),
-                    number(acked)
-                ) + if outstanding > 0 { "" } else { " acknowledged" },
-            )
-            .explained_by_any("HINT_021", seen.stream_subject().filter(|_| outstanding == 0));
-        Bad::of(Severity::Warning, claim).kind(kind).detail("acknowledged_above", acked).into()
+        bad.detail("acknowledged_above", acked).into()
     }
+}
+
+/// An ack floor that is far behind.
+#[derive(Clone, Copy, PartialEq)]
+struct HeldFloor {
+    floor: u64,
+    /// The deliveries when it was first seen that far behind.
+    delivered: u64,
+    /// Whether a message was in redelivery in the last epoch.
+    has_redelivered: bool,
+}
+
+const INFO: &str = "nats consumer info {stream} {consumer}";
+
+fn stuck(floor: u64) -> Claim {
+    let step = Phrase::from("find out why the clients of ")
+        .subject()
+        .text(&format!(" cannot process the first message after sequence {floor}"));
+    Claim::new(Verb::HAVE, "a stuck ack floor", step).run(Command::new(INFO))
 }

@@ -1,5 +1,6 @@
 //! `OPT_SYS_016`: a stream that is read by subject does not allow direct gets.
 
+use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
@@ -34,8 +35,14 @@ impl RowCheck for DirectGetsDisabled {
 
     fn judge(stream: &Seen<'_, Stream>, (): &mut (), _: &Judging<'_>) -> Judged {
         let row = stream.row()?;
-        let is_lookup = stream.subject().short_name().starts_with("KV_")
-            || (row.get(stream::MAX_MSGS_PER_SUBJECT)? == 1 && row.get(stream::REPLICAS)? > 1);
+        let is_lookup = match stream.role()? {
+            StreamRole::Bucket => true,
+            StreamRole::Mqtt
+            | StreamRole::Schedules
+            | StreamRole::WorkQueue
+            | StreamRole::Interest => false,
+            _ => row.get(stream::MAX_MSGS_PER_SUBJECT)? == 1 && row.get(stream::REPLICAS)? > 1,
+        };
         if !is_lookup || row.get(stream::SEALED)? {
             return Ok(Outcome::NotApplicable);
         }
@@ -47,7 +54,7 @@ impl RowCheck for DirectGetsDisabled {
             .text(", unless readers must see their own writes at once");
         let claim = Claim::new(Verb::HAVE, "direct gets disabled", step)
             .run(Command::new("nats stream edit {stream} --allow-direct --dry-run"))
-            .detail("only the leader answers gets")
+            .detail("every get goes through the JetStream API of the leader")
             .explained_by("OPT_IDLE_002", Subject::clone(stream.subject()));
         Bad::of(Severity::Info, claim).into()
     }

@@ -1,11 +1,12 @@
 //! `OPT_SYS_018`: a stream has very many interior deletes.
 
+use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
 use crate::jetstream::interior_deletes;
-use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, how_to_shrink, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -29,6 +30,9 @@ static DELETES: Threshold = Threshold::count(
     "deleted messages between the first and the last one at which it is reported",
 );
 
+/// The server reads a stream of fewer bytes within seconds, even without its index.
+const QUICKLY_RECOVERED: u64 = 64 << 20;
+
 struct HighInteriorDeletes;
 
 impl RowCheck for HighInteriorDeletes {
@@ -40,6 +44,7 @@ impl RowCheck for HighInteriorDeletes {
         stream::MESSAGES.declared(),
         stream::STORAGE.declared(),
         stream::SEALED.declared(),
+        stream::BYTES.declared(),
     ];
 
     fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
@@ -56,16 +61,25 @@ impl RowCheck for HighInteriorDeletes {
         if deleted < most || deleted <= messages {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("find the old messages that hold back the first sequence of ")
-            .subject()
-            .text(", and rewrite them or set max_age");
+        let step =
+            Phrase::from("find the old messages that hold back the first sequence of ").subject();
+        let remedy = match stream.role()? {
+            StreamRole::Bucket => {
+                "put the oldest keys again with their current values. This changes their revisions and notifies watchers"
+            }
+            role => how_to_shrink(role),
+        };
         let claim = Claim::new(Verb::HAVE, "very many interior deletes", step)
             .run(Command::new("nats stream state {stream}"))
+            .then(remedy)
             .detail(format!(
                 "{} deleted among {}",
                 number(deleted),
                 quantity(messages, "message", "messages")
             ));
-        Bad::of(Severity::Warning, claim).detail("deleted", deleted).into()
+        let is_small = row.get(stream::BYTES)? < QUICKLY_RECOVERED;
+        Bad::of(if is_small { Severity::Info } else { Severity::Warning }, claim)
+            .detail("deleted", deleted)
+            .into()
     }
 }

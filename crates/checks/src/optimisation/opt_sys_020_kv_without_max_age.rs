@@ -1,10 +1,11 @@
 //! `OPT_SYS_020`: a bucket without `max_age` keeps gaining keys.
 
+use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
-use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, Rising, RowCheck, Seen, scan};
+use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, Rising, RowCheck, Seen, how_to_shrink, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -43,7 +44,9 @@ impl RowCheck for KvWithoutMaxAge {
     ];
 
     fn judge(stream: &Seen<'_, Stream>, rising: &mut Rising, at: &Judging<'_>) -> Judged {
-        if !stream.subject().short_name().starts_with("KV_") || stream.get(stream::SEALED)? {
+        if StreamRole::of_name(stream.subject().short_name()) != Some(StreamRole::Bucket)
+            || stream.get(stream::SEALED)?
+        {
             return Ok(Outcome::NotApplicable);
         }
         if stream.get(stream::MAX_AGE)? > 0 || stream.get(stream::MARKER_TTL)? > 0 {
@@ -57,12 +60,13 @@ impl RowCheck for KvWithoutMaxAge {
         else {
             return Ok(Outcome::Ok);
         };
-        let step = Phrase::from("check whether ")
-            .subject()
-            .text(" holds stale keys or delete markers, and set a TTL or compact it");
+        let step =
+            Phrase::from("check whether ").subject().text(" holds stale keys or delete markers");
         let claim =
             Claim::new(Verb::state("keeps", "keep", "kept"), "gaining keys without a TTL", step)
                 .run(Command::new("nats stream info {stream}"))
+.then(how_to_shrink(StreamRole::Bucket))
+.then("set a TTL only if all keys are temporary: it deletes every key that is not rewritten in time")
                 .detail(format!("from {} to {}", number(rise.from), number(keys)));
         Bad::of(Severity::Info, claim).since(rise.since).into()
     }

@@ -1,5 +1,6 @@
 //! `OPT_SYS_021`: a stream has one replica in a cluster that could hold three.
 
+use nats_hindsight_model::assets::{StreamRole, effective};
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{JetStream, Stream, jetstream, stream};
 
@@ -33,6 +34,8 @@ impl RowCheck for R1InMultiNodeCluster {
         stream::MIRROR.declared(),
         stream::SEALED.declared(),
         jetstream::META_SIZE.declared(),
+        stream::PERSIST_MODE.declared(),
+        stream::SOURCES.declared(),
     ];
 
     fn judge(stream: &Seen<'_, Stream>, (): &mut (), _: &Judging<'_>) -> Judged {
@@ -53,6 +56,8 @@ impl RowCheck for R1InMultiNodeCluster {
         };
         let peers = row.above::<JetStream>().get(jetstream::META_SIZE).unwrap_or(0);
         if is_cache
+            || stream.role()? == StreamRole::Mqtt
+            || !effective::can_be_replicated(&row)
             || row.get(stream::SEALED)?
             || !row.get(stream::MIRROR)?.is_empty()
             || peers < 3
@@ -65,7 +70,10 @@ impl RowCheck for R1InMultiNodeCluster {
             .text(" 3 replicas if it must survive the loss of its server");
         let claim = Claim::new(Verb::HAVE, "a single replica", step)
             .run(Command::new("nats stream edit {stream} --replicas=3 --dry-run"));
-        let bad = if is_the_only_one(stream) {
+        // Memory storage is a choice against durability, and sourced messages exist elsewhere.
+        let is_replaceable = row.get(stream::STORAGE)? == "memory"
+            || row.get(stream::SOURCES).is_ok_and(|sources| !sources.is_empty());
+        let bad = if !is_replaceable && is_the_only_one(stream) {
             Bad::of(
                 Severity::Warning,
                 claim.detail("all other streams of its account are replicated"),
@@ -89,7 +97,10 @@ const HABIT: usize = 5;
 /// Whether the account has a habit of replicating its streams, and this is the only exception.
 fn is_the_only_one(stream: &Seen<'_, Stream>) -> bool {
     let account = stream.subject().named("account_id");
-    let mut others = stream.beside(|other| other.named("account_id") == account);
+    // The server chooses the replicas of its MQTT streams, so they show no habit.
+    let mut others = stream
+        .beside(|other| other.named("account_id") == account)
+        .filter(|other| !matches!(other.role(), Ok(StreamRole::Mqtt)));
     let replicated =
         others.try_fold(0, |count, other| (Stream::configured(&other) > 1).then_some(count + 1));
     stream.all_told() && replicated.is_some_and(|count| count >= HABIT)

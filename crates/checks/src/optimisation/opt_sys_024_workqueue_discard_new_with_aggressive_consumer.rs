@@ -65,9 +65,9 @@ impl RowCheck for WorkqueueDiscardNewWithAggressiveConsumer {
         if names.is_empty() {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("remove the messages that reach max_deliver from ")
-            .subject()
-            .text(", or give it a max_age");
+        let step = Phrase::from("move the messages that reach max_deliver from ").subject().text(
+            " to a dead-letter stream. Deleting them, or letting them expire, loses that work",
+        );
         let claim = Claim::new(
             Verb::state("can", "can", "could"),
             "fill up with messages that are given up",

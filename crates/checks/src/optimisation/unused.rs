@@ -1,6 +1,7 @@
 //! Consumers that nobody uses.
 
 use jiff::Timestamp;
+use nats_hindsight_model::assets::{ConsumerRole, effective};
 use nats_hindsight_model::rows::Row;
 use nats_hindsight_model::rows::tables::{
     Consumer, JetStream, Stream, consumer, jetstream, stream,
@@ -12,9 +13,11 @@ use crate::report::Severity;
 use crate::verdict::{Claim, Command, Phrase, Verb, millis_between};
 use crate::words::{family, no_less_than};
 
-/// Whether a consumer is durable and not paused. Ephemeral consumers remove themselves.
+/// Whether a consumer is durable and not paused. Ephemeral consumers remove themselves, and MQTT sessions may be offline.
 pub(super) fn is_meant_to_run(row: &Row<'_, Consumer>) -> Result<bool, Hidden> {
-    Ok(!row.get(consumer::DURABLE)?.is_empty() && !row.get(consumer::PAUSED)?)
+    let is_durable =
+        matches!(ConsumerRole::of(row)?, ConsumerRole::Durable | ConsumerRole::Sourcing);
+    Ok(is_durable && !row.get(consumer::PAUSED)?)
 }
 
 /// The time after which a consumer certainly delivered nothing. A restart can only make it later.
@@ -34,12 +37,12 @@ pub(super) fn abandoned(
     (since, now): (Timestamp, Timestamp),
 ) -> Result<Bad, Hidden> {
     let (stream, pending) = (seen.row()?.above::<Stream>(), seen.get(consumer::PENDING)?);
-    let holds_back = stream.get(stream::RETENTION)? != "limits";
+    let holds_back = effective::removes_acknowledged(&stream)?;
     let step = Phrase::from("check whether any application still needs ").subject();
     let held = if holds_back { ", which the stream must keep" } else { "" };
     let claim = Claim::new(Verb::BE, what, step)
         .run(Command::new("nats consumer info {stream} {consumer}"))
-        .then("start its client, or delete it")
+        .then(remedy(&seen.row()?)?)
         .detail(format!(
             "no delivery for {}, {}{held}",
             no_less_than(millis_between(since, now)),
@@ -59,6 +62,20 @@ pub(super) fn abandoned(
         .explained_by_any("OPT_IDLE_002", seen.stream_subject());
     Ok(Bad::of(Severity::Info, claim.explained_by("OPT_IDLE_005", account_of(seen.subject())))
         .since(since))
+}
+
+/// What to do about a consumer without a client, and what deleting it would lose.
+fn remedy(row: &Row<'_, Consumer>) -> Result<String, Hidden> {
+    let resume = match ConsumerRole::of(row)? {
+        ConsumerRole::Sourcing => "reconnect the mirror or source that reads through it",
+        _ => "start its client",
+    };
+    let loss = if row.above::<Stream>().get(stream::RETENTION)? == "interest" {
+        "also removes the messages that no other consumer needs"
+    } else {
+        "loses its position in the stream"
+    };
+    Ok(format!("{resume}. If that was retired, delete the consumer, which {loss}"))
 }
 
 /// Whether a stream has stored no message for this long. `OPT_IDLE_002` also asks whether it is read.

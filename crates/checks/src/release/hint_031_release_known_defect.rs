@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::tables::{
     Consumer, JetStream, Server, Stream, consumer, jetstream, server, stream,
 };
@@ -122,7 +123,9 @@ fn is_concerned(usage: Usage, row: &Row<'_, Stream>) -> bool {
     let per_subject = row.get(stream::MAX_MSGS_PER_SUBJECT).unwrap_or(0);
     match usage {
         Usage::BucketWithOneReplica => {
-            !is_replicated && row.text(stream::NAME).is_some_and(|name| name.starts_with("KV_"))
+            !is_replicated
+                && row.text(stream::NAME).and_then(|name| StreamRole::of_name(name))
+                    == Some(StreamRole::Bucket)
         }
         Usage::WorkQueueOrInterest => {
             is(stream::RETENTION, "workqueue") || is(stream::RETENTION, "interest")

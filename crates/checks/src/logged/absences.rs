@@ -22,6 +22,7 @@ const SLACK: i64 = 5 * SECOND;
 const CAUSES: usize = 16;
 
 /// A time in which a server was away.
+#[expect(clippy::struct_excessive_bools, reason = "the observations are independent")]
 struct Absence<'a> {
     /// Its name, or else its address.
     name: &'a str,

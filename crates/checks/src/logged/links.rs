@@ -317,13 +317,9 @@ fn left(scene: &Scene, leafs: &BTreeSet<&str>, out: &mut Hearing<'_>) {
                 at_least(count(&closed), "leafnode connection", "leafnode connections")
             ));
         let subject = leaf_node(server, burst, false);
-        let grade = if is_enough
-            && is_roaming(departures.entry(&burst.about.peer).or_default(), burst, out)
-        {
-            ("roaming", Severity::Info)
-        } else {
-            ("lost", Severity::Warning)
-        };
+        let earlier = departures.entry(&burst.about.peer).or_default();
+        let roams = is_enough && is_roaming(earlier, burst, out);
+        let grade = if roams { ("roaming", Severity::Info) } else { ("lost", Severity::Warning) };
         let mut episode =
             Episode::new(subject, grade, claim, time).quoting([first("closed", server, burst)]);
         episode.is_vague = burst.about.peer.is_empty();

@@ -88,9 +88,7 @@ impl RowCheck for ConsumerAckFloorDivergence {
                 .text(" should take this long, check the client that holds the message");
             let claim = Claim::new(Verb::HAVE, "a long-running message", step)
                 .run(Command::new(INFO))
-                .detail(format!(
-                    "{message} is still outstanding, {later} later ones are acknowledged"
-                ));
+                .detail(format!("after sequence {floor}, with {later} later ones acknowledged"));
             Bad::of(Severity::Info, claim).kind("in_progress")
         };
         bad.detail("acknowledged_above", acked).into()

@@ -85,9 +85,14 @@ impl RowCheck for R1InMultiNodeCluster {
                 claim.explained_by("OPT_IDLE_002", Subject::clone(stream.subject())),
             )
         };
-        bad.gain(row.get(stream::BYTES)?, Gain::AtRisk).into()
+        bad.columns(Self::COLUMNS[..CITED].to_vec())
+            .gain(row.get(stream::BYTES)?, Gain::AtRisk)
+            .into()
     }
 }
+
+/// Number of the columns that are evidence.
+const CITED: usize = 6;
 
 const HOUR_NS: u64 = 3_600_000_000_000;
 

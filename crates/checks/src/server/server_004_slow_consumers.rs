@@ -52,7 +52,7 @@ struct Slow {
     all: TroubleCounter,
     links: Counter,
     /// The last epoch in which links were slow.
-    links_slow: Option<Timestamp>,
+    links_slow_at: Option<Timestamp>,
     /// The clients that were cut off in the epoch before.
     who: Ended,
 }
@@ -86,12 +86,12 @@ impl RowCheck for SlowConsumers {
         let count = server.get(server::SLOW_CONSUMERS)?;
         server.measure_growth(("new slow consumers", count), past.all.counter, 0, at);
         let trouble = past.all.trouble(count, start, Frequency::of(&NEW, at), at);
-        let lasts = past.links_slow.is_some_and(|then| {
+        let lasts = past.links_slow_at.is_some_and(|then| {
             Some(then) == at.context.previous
                 || millis_between(then, at.context.time) <= at.settings.millis(&WINDOW)
         });
         if matches!(new_links, Some(Ok(1..))) {
-            past.links_slow = Some(at.context.time);
+            past.links_slow_at = Some(at.context.time);
         }
         let (ended, before) = (server.ended("Slow Consumer", at), std::mem::take(&mut past.who));
         // A client that is cut off counts again ten seconds later.

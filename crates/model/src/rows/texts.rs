@@ -29,7 +29,7 @@ pub(super) fn labels(json: &mut Cursor<'_>) -> Option<Cell> {
     let mut texts = Vec::new();
     json.object(|json, key| {
         name(json, &mut |text| {
-            texts.push((SmolStr::new(key), SmolStr::new(quotable_metadata(key, &text))))
+            texts.push((SmolStr::new(key), SmolStr::new(quotable_metadata(key, &text))));
         })
     })?;
     Some(Cell::Labels(texts.into_iter().collect()))

@@ -128,12 +128,12 @@ fn load(server: &Seen<'_, Server>) -> Option<Value> {
 
 #[cfg(test)]
 mod tests {
-    use super::median;
+    use super::median_without;
 
     #[test]
     fn the_median_of_an_even_number_is_between_the_middle_ones() {
-        assert_eq!(median(&mut [7]), 7);
-        assert_eq!(median(&mut [9, 1]), 5);
-        assert_eq!(median(&mut [9, 1, 2]), 2);
+        assert_eq!(median_without(&[3, 7], 3), 7);
+        assert_eq!(median_without(&[1, 3, 9], 3), 5);
+        assert_eq!(median_without(&[1, 2, 9, 20], 20), 2);
     }
 }

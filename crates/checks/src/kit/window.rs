@@ -152,11 +152,13 @@ impl Window {
     /// Moves the events that began before the window out of it.
     fn advance(&mut self, now: Timestamp, frequency: Frequency) {
         while let Some(&first) = self.recent.front() {
-            self.older =
-                self.older.filter(|it| frequency.is_exceeded_by(Events { to: first.from, ..*it }));
-            if first.count > 0 && millis_between(first.from, now) <= frequency.window_ms {
+            let is_recent = millis_between(first.from, now) <= frequency.window_ms;
+            if is_recent && (first.count > 0 || self.older.is_some()) {
                 break;
             }
+            // Only a span of at least the window can do without older events that are below the rate.
+            self.older =
+                self.older.filter(|it| frequency.is_exceeded_by(Events { to: first.from, ..*it }));
             self.recent.pop_front();
             if let Some(older) = &mut self.older {
                 *older = older.followed_by(first);

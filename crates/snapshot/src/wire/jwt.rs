@@ -57,11 +57,7 @@ impl UserClaims {
     /// When a JWT was issued, in seconds since 1970.
     #[doc(hidden)]
     pub fn issued_at(jwt: &str) -> Option<i64> {
-        #[derive(Deserialize)]
-        struct Issued {
-            iat: i64,
-        }
-        Self::read::<Issued>(jwt).map(|claims| claims.iat)
+        Self::read::<serde_json::Value>(jwt)?.get("iat")?.as_i64()
     }
 
     fn read<T: DeserializeOwned>(jwt: &str) -> Option<T> {

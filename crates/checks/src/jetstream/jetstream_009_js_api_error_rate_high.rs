@@ -80,7 +80,14 @@ impl ClusterCheck for ErrorRateHigh {
         let errors = excess.events;
         let requests = Requests::within(errors.millis(), errors.beside, errors.count);
         let failed = Level::of(requests.errors, i64::try_from(requests.total).unwrap_or(i64::MAX));
-        failed.judge(&SHARE, &mut past.open, at, |failed| bad(requests, failed, most, servers))
+        let buckets = match buckets_without_direct_get(servers, requests.errors) {
+            // Only the streams tell whether so many errors are harmless.
+            Err(hidden) if failed.percent() > LOOKUPS.max(most) => return Err(hidden),
+            buckets => buckets.unwrap_or_default(),
+        };
+        failed.judge(&SHARE, &mut past.open, at, |failed| {
+            bad(requests, failed, most, &buckets, servers)
+        })
     }
 }
 
@@ -98,7 +105,11 @@ fn buckets_without_direct_get(
             }
             for row in account.below::<Stream>() {
                 let name = row.get(stream::NAME)?;
-                if StreamRole::of(&row).holds_state() && !row.get(stream::ALLOW_DIRECT)? {
+                let is_read_by_key = matches!(
+                    StreamRole::of(&row),
+                    StreamRole::Bucket | StreamRole::ObjectStore | StreamRole::Mqtt
+                );
+                if is_read_by_key && !row.get(stream::ALLOW_DIRECT)? {
                     names.insert(name);
                 }
             }
@@ -107,17 +118,22 @@ fn buckets_without_direct_get(
     Ok(names.into_iter().collect())
 }
 
-fn bad(requests: Requests, failed: Level, most: u64, servers: &[Seen<'_, Server>]) -> Bad {
+fn bad(
+    requests: Requests,
+    failed: Level,
+    most: u64,
+    buckets: &[SmolStr],
+    servers: &[Seen<'_, Server>],
+) -> Bad {
     let (counted, percent) = (failed.of_limit("requests"), failed.percent());
     let rate = format!("{counted} failed ({percent} %, threshold {most} %)");
     let errors = format!("{} errors, which may be", number(requests.errors));
-    let (kind, detail) = match buckets_without_direct_get(servers, requests.errors) {
-        Ok(buckets) if !buckets.is_empty() => (
-            "missing_keys",
-            Phrase::from(format!("{errors} reads of missing keys in ")).names(&buckets),
-        ),
-        Ok(_) if percent > LOOKUPS => ("failing", rate.as_str().into()),
-        _ => ("lookups", format!("{errors} lookups of what does not exist yet").into()),
+    let (kind, detail) = if !buckets.is_empty() {
+        ("missing_keys", Phrase::from(format!("{errors} reads of missing keys in ")).names(buckets))
+    } else if percent > LOOKUPS {
+        ("failing", rate.as_str().into())
+    } else {
+        ("lookups", format!("{errors} lookups of what does not exist yet").into())
     };
     let claim = |what| {
         let watch =

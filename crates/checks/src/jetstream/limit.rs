@@ -136,7 +136,7 @@ impl Effect {
         const INFO: &str = "nats stream info {stream}";
         let raise = || Phrase::from(format!("raise {setting} of ")).subject();
         match self {
-            Self::Refuses(_) => (raise().text(", or make room in it"), INFO),
+            Self::Refuses(_) => (raise(), INFO),
             Self::Stops => (raise().text(", and recreate the mirror if it does not resume. That loses the messages that its origin no longer has"), INFO),
             Self::Drops => (
                 Phrase::from("find the consumer of ")

@@ -158,8 +158,8 @@ fn is_working(row: &Row<'_, Consumer>, held_ms: i64, is_usual: bool) -> bool {
     let count = |column| row.get(column).unwrap_or(0);
     // `num_redelivered` also counts older messages that reached max_deliver.
     let above_floor = count(consumer::DELIVERED).saturating_sub(count(consumer::ACKED));
-    let is_retrying =
-        count(consumer::REDELIVERED) > 0 && above_floor > count(consumer::ACK_PENDING);
+    let may_have_redelivered = !matches!(row.get(consumer::REDELIVERED), Ok(0));
+    let is_retrying = may_have_redelivered && above_floor > count(consumer::ACK_PENDING);
     let is_recent_batch = count(consumer::ACKED) > 0 && held_ms < BATCH_MS;
     let is_in_time = effective::ack_wait_ms(row).is_ok_and(|ack_wait| held_ms < ack_wait);
     is_in_time && !is_retrying && (is_usual || is_recent_batch)

@@ -16,9 +16,9 @@ use tempfile::TempDir;
 
 use crate::{answer, fixture, fleet, run, said};
 
-/// The questions of `docs/questions.md`.
+/// The questions of `docs/sql.md`.
 fn questions() -> Vec<String> {
-    let page = fs::read_to_string(workspace_root().join("docs/questions.md")).unwrap();
+    let page = fs::read_to_string(workspace_root().join("docs/sql.md")).unwrap();
     let parts = page.split("```sql\n").skip(1);
     parts.map(|part| part.split("```").next().unwrap().to_owned()).collect()
 }

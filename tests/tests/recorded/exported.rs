@@ -104,7 +104,7 @@ fn nothing_is_written_twice_and_mistakes_are_named() {
     assert_eq!(export(folder.path(), &[recording]).0, Some(2));
 }
 
-/// Every question of `docs/asking.md` is answered by the program that it is meant for.
+/// Every question of `docs/export.md` is answered by the program that it is meant for.
 #[test]
 fn other_programs_answer_the_questions_of_the_page() {
     let told = ask(("venv-tables", READERS), &[]);
@@ -130,7 +130,7 @@ fn ask((environment, packages): (&str, &str), arguments: &[&str]) -> String {
     }
     let mut asked = Command::new(python_with(environment, packages).unwrap());
     asked.current_dir(folder.path()).arg("-c").arg(SCRIPT);
-    let page = workspace_root().join("docs/asking.md");
+    let page = workspace_root().join("docs/export.md");
     let output = asked.arg(page).args(arguments).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8_lossy(&output.stdout).into_owned()

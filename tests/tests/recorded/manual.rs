@@ -10,8 +10,13 @@ use nats_hindsight_tests::recording::fixtures;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 
 /// The pages that show what a command prints for one of the fixtures.
-const WITH_OUTPUT: [&str; 5] =
-    ["README.md", "docs/reports.md", "docs/inputs.md", "docs/changes.md", "docs/times.md"];
+const WITH_OUTPUT: [&str; 5] = [
+    "README.md",
+    "docs/reports.md",
+    "docs/inputs.md",
+    "docs/timeline-and-diff.md",
+    "docs/times.md",
+];
 
 /// The arguments and the output of each console block that runs `hindsight` on a fixture.
 fn examples(page: &str) -> impl Iterator<Item = (&str, &str)> {

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use crate::deploying::Any;
 
 fn script() -> Any<String> {
-    let page = nats_hindsight_testkit::workspace_root().join("docs/without-our-binary.md");
+    let page = nats_hindsight_testkit::workspace_root().join("docs/recording-without-hindsight.md");
     let page = fs::read_to_string(page)?;
     let (_, block) = page.split_once("```sh\n").ok_or("no script")?;
     Ok(block.split_once("```").ok_or("the script has no end")?.0.to_owned())

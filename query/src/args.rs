@@ -23,10 +23,10 @@ On several machines:
   hindsight query executor --scheduler 10.0.0.1:50050 --listen 10.0.0.2:50051
   hindsight query --scheduler 10.0.0.1:50050 s3://acme-nats/recordings \"SELECT …\"";
 
-/// Ask recordings in SQL what no check asks.
+/// Run SQL queries on recordings.
 ///
 /// A folder with subfolders `system=NAME` holds many systems. Everything else is one recording.
-/// What nobody told is null. The line below each answer says what was not seen.
+/// Values that were not reported are null. The line below each result says which data is missing.
 #[derive(Debug, Parser)]
 #[command(
     name = "hindsight query",
@@ -37,28 +37,28 @@ On several machines:
     args_conflicts_with_subcommands = true
 )]
 pub(crate) struct Args {
-    /// Files, folders, bundles and addresses such as `s3://bucket/folder`, and then the question.
-    /// Without a question there is a prompt, or standard input is read.
+    /// Files, folders, bundles and addresses such as `s3://bucket/folder`, followed by the query.
+    /// Without a query, opens a prompt or reads standard input.
     #[arg(value_name = "PATH… [SQL]")]
     words: Vec<String>,
     #[command(flatten)]
     pub(crate) selection: Selection,
-    /// Read the question from this file. `;` separates several.
+    /// Read the query from this file. Separate several with `;`.
     #[arg(long, value_name = "FILE")]
     pub(crate) file: Option<PathBuf>,
-    /// How answers are written.
+    /// Format of the results.
     #[arg(long, value_enum, default_value_t)]
     pub(crate) format: Format,
-    /// Write answers to this file, which only you can read.
+    /// Write the results to this file, which only you can read.
     #[arg(long, value_name = "FILE")]
     pub(crate) out: Option<PathBuf>,
-    /// Let the cluster of this scheduler answer. Its executors read the recordings themselves.
+    /// Run the query on the cluster of this scheduler. Its executors read the recordings themselves.
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) scheduler: Option<String>,
     /// Read thresholds, severities and exceptions for the tables of the report from this file.
     #[arg(long, value_name = "FILE")]
     pub(crate) config: Option<PathBuf>,
-    /// Judge with the checks in this folder, too: a .toml file for each. On a cluster, every executor needs them.
+    /// Also run the custom checks in this folder, one per .toml file. On a cluster, every executor needs them.
     #[arg(long, value_name = "DIR", global = true)]
     pub(crate) own_checks: Option<PathBuf>,
     /// Exit with 4 if an epoch is incomplete, or something could not be read.
@@ -73,9 +73,9 @@ pub(crate) struct Args {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Role {
-    /// Distribute the work of questions to executors.
+    /// Run a scheduler, which distributes queries to executors.
     Scheduler(SchedulerArgs),
-    /// Read recordings and do the work of questions.
+    /// Run an executor, which reads recordings and processes its part of each query.
     Executor(ExecutorArgs),
 }
 

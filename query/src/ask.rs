@@ -21,12 +21,12 @@ use crate::values::{described, rows};
 /// How an answer is written.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 pub enum Format {
-    /// Columns for people. What nobody told is `?`.
+    /// Aligned columns, with `?` for values that were not reported.
     #[default]
     Table,
     /// Comma-separated values, for spreadsheets.
     Csv,
-    /// A JSON object a line.
+    /// One JSON object per line.
     Jsonl,
     /// Apache Parquet, compressed.
     Parquet,

@@ -51,7 +51,7 @@ enum Format {
     /// For a ticket.
     #[value(alias = "md")]
     Markdown,
-    /// One page that needs no other file.
+    /// A self-contained web page.
     Html,
 }
 

@@ -38,14 +38,14 @@ pub(crate) const OWN_CHECKS: &str = "HINDSIGHT_OWN_CHECKS";
 /// Without a heading of their own, the global options are listed between those of a command.
 const GLOBAL: &str = "Global options";
 
-/// Finds out from recordings what was wrong with a NATS system, since when, and how sure that is.
+/// Diagnose a NATS system from recordings, server logs and other files: what went wrong, when and why.
 #[derive(Debug, Parser)]
 #[command(name = "hindsight", version, after_help = EXAMPLES, max_term_width = 100)]
 pub(crate) struct Cli {
     /// When to use colour.
     #[arg(long, global = true, help_heading = GLOBAL, value_enum, default_value_t, value_name = "WHEN")]
     pub(crate) color: Color,
-    /// Judge with the checks in this folder, too: a .toml file for each.
+    /// Also run the custom checks in this folder, one per .toml file.
     #[arg(long, global = true, help_heading = GLOBAL, value_name = "DIR", env = OWN_CHECKS, hide_env = true)]
     pub(crate) own_checks: Option<PathBuf>,
     /// Take advisories, support dates and known defects from this file. `hindsight releases` prints the built-in one.
@@ -57,50 +57,50 @@ pub(crate) struct Cli {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// Record a running NATS system, once or on a timer.
-    Collect(Box<CollectArgs>),
-    /// Record a running NATS system, and tell at once what goes wrong and what is over.
-    Watch(Box<WatchArgs>),
-    /// Wait until a deployment has arrived, or say why not.
-    Gate(Box<GateArgs>),
-    /// Judge recordings: what was wrong, since when, and how sure that is. Also opens a saved JSON report.
+    /// Find problems and their causes in recordings and logs, or open a saved report.
     Analyze(Box<AnalyzeArgs>),
-    /// Show only what could be better, ranked by what acting on it would gain.
+    /// Record a running NATS system, once or at an interval.
+    Collect(Box<CollectArgs>),
+    /// Record a running NATS system and report problems as they begin and end.
+    Watch(Box<WatchArgs>),
+    /// Wait for a rollout to complete, and fail with the reason if it does not.
+    Gate(Box<GateArgs>),
+    /// Suggest improvements, ranked by their expected benefit.
     Advise(Box<AdviseArgs>),
-    /// List the servers, streams, consumers, accounts, connections or services at any recorded time.
+    /// List servers, streams, consumers, accounts, connections or services at a given time.
     Show(Box<ShowArgs>),
-    /// Show what a recording contains, whether it is complete, and which checks it lacks data for.
+    /// Show what the input contains, what is missing, and which checks lack data.
     Inspect(InspectArgs),
-    /// Write an inventory of servers and services, to be corrected and given to --config.
+    /// Generate a list of the expected servers and services, for use with --config.
     Inventory(InventoryArgs),
-    /// Show what happened, in order: restarts, versions, leaders, findings and more.
+    /// List restarts, upgrades, leader changes, findings and other events in time order.
     Timeline(TimelineArgs),
-    /// Show what is different between two recordings, or between two epochs of one.
+    /// Compare two recordings, or two points in time in one recording.
     Diff(DiffArgs),
-    /// Cut a time range, or the smallest part that still shows a finding, out of a recording.
+    /// Extract a time range, or the evidence for a finding, into a new file.
     Cut(CutArgs),
-    /// Write a copy in which names and addresses are replaced by pseudonyms, and which gives the same findings.
+    /// Write a copy for sharing, with names and addresses replaced by pseudonyms.
     Redact(RedactArgs),
-    /// Put the real names back into a text about a redacted copy.
+    /// Replace the pseudonyms in a text with the real names.
     Unredact(UnredactArgs),
-    /// Write a recording as tables, to ask what no check asks.
+    /// Export a recording as Parquet, CSV or JSON Lines tables.
     Export(ExportArgs),
-    /// Ask recordings in SQL what no check asks. This runs the program `hindsight-query`.
+    /// Run SQL queries on recordings (requires `hindsight-query`).
     #[command(disable_help_flag = true)]
     Query {
-        /// What `hindsight query --help` lists.
+        /// See `hindsight query --help`.
         #[arg(trailing_var_arg = true, allow_hyphen_values = true, value_name = "ARGUMENT")]
         arguments: Vec<OsString>,
     },
-    /// Run cases, or compare the findings of two builds in the same recordings.
+    /// Run the test cases of checks, or compare the findings of two Hindsight builds.
     Test(TestArgs),
     /// List all checks.
     Checks(ChecksArgs),
     /// Explain a check: what it means, why it matters, and what to do.
     Explain(ExplainArgs),
-    /// Print the built-in data on the releases of nats-server, to be updated and given to --releases.
+    /// Print the built-in nats-server release data, to edit and use with --releases.
     Releases,
-    /// Print completions for a shell.
+    /// Generate a shell completion script.
     #[command(
         after_help = "Example:\n  hindsight completions bash > ~/.local/share/bash-completion/completions/hindsight"
     )]
@@ -109,6 +109,6 @@ pub(crate) enum Command {
         #[arg(value_enum)]
         shell: Shell,
     },
-    /// Print the manual, or write one page per command to a folder.
+    /// Print the man page, or write one per command to a folder.
     Man(ManArgs),
 }

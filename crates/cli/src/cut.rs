@@ -32,7 +32,7 @@ pub(crate) struct CutArgs {
     sources: SourceArgs,
     #[command(flatten)]
     selection: Selection,
-    /// Keep as few epochs as still show a finding (the start of its id), or all findings of a check.
+    /// Keep only what is needed to reproduce a finding (the start of its id), or all findings of a check.
     #[arg(long, value_name = "ID|CODE|SLUG")]
     finding: Option<String>,
     /// The new file, which only you can read. An existing file is never replaced.

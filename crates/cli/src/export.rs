@@ -24,7 +24,7 @@ Examples:
   # writes lake/streams/system=acme/date=2026-12-24/part-0.parquet and so on
   hindsight export --tables                               # all tables with their columns
 
-Then ask with anything, such as DuckDB:
+Query the files with any tool, such as DuckDB:
   duckdb -c \"SELECT told_by, max(memory) FROM 'tables/servers.parquet' GROUP BY told_by\"";
 
 #[derive(Debug, Args)]
@@ -68,7 +68,7 @@ enum Format {
     Parquet,
     /// Comma-separated values, for spreadsheets.
     Csv,
-    /// A JSON object a line.
+    /// One JSON object per line.
     Jsonl,
 }
 

@@ -18,7 +18,7 @@ pub(crate) struct SourceArgs {
     /// Files, folders and bundles, in any order. `-` is standard input, up to 1 GiB as compressed.
     #[arg(value_name = "PATH", required = true)]
     paths: Vec<OsString>,
-    /// Change a limit of the reader. A message about a limit contains its name.
+    /// Change an input size limit. The message about an exceeded limit gives its name.
     #[arg(long, value_name = "NAME=NUMBER")]
     limit: Vec<String>,
     /// The time zone of server logs, such as `Europe/Berlin` or `+05:30`, for all or for one server or file.

@@ -23,7 +23,7 @@ const EXAMPLES: &str = "\
 Examples:
   hindsight test cases                                   # cases/SERVER_002/fires_after_an_upgrade.toml, …
   hindsight test checks.d                                # your own checks, with their cases beside them
-  hindsight test cases --accept                          # write what the checks say into the cases
+  hindsight test cases --accept                          # update the expected verdicts
   hindsight test --compare ./hindsight-before fixtures          # findings of another build
   hindsight test --compare reports fixtures --format markdown   # its reports: reports/healthy.json, …
 
@@ -31,7 +31,7 @@ A case names a recording, edits of it, and the verdicts that a check should give
 fires_, quiet_ or unknown_, and its folder has the code of the check.
 
 Exit codes:
-  0  all cases pass, or both builds say the same
+  0  all cases pass, or both builds report the same findings
   1  a case fails, or the builds differ
   2  invalid options
   3  there is no case, or a recording could not be judged by both builds";
@@ -46,7 +46,7 @@ pub(crate) struct TestArgs {
     /// The folder of the recordings that cases name. [default: the next folder `fixtures` above the cases]
     #[arg(long, value_name = "DIR")]
     recordings: Option<PathBuf>,
-    /// After showing what differs, write it into the cases. Read them before you commit them.
+    /// Show the differences and update the cases to match. Review them before you commit.
     #[arg(long)]
     accept: bool,
     /// Write the results as `JUnit` XML too.

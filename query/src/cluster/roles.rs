@@ -29,7 +29,7 @@ pub struct SchedulerArgs {
     /// Where clients and executors connect. There are no passwords, so let only trusted networks in.
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:50050")]
     listen: String,
-    /// Name or address under which executors find it, if that is another one.
+    /// Name or address that executors connect to, if it differs from --listen.
     #[arg(long, value_name = "HOST")]
     advertise: Option<String>,
     /// Seconds of silence after which an executor counts as lost, and others do its work.
@@ -47,7 +47,7 @@ pub struct ExecutorArgs {
     /// passwords, so let only trusted networks in.
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:50051")]
     listen: String,
-    /// Name or address under which others find it, if that is another one.
+    /// Name or address that other processes connect to, if it differs from --listen.
     #[arg(long, value_name = "HOST")]
     advertise: Option<String>,
     /// How many systems it reads at a time. All cores if not set.

@@ -13,11 +13,11 @@ pub(super) enum Format {
     Text,
     /// For programs: everything.
     Json,
-    /// For people: one page that needs nothing else.
+    /// A self-contained web page.
     Html,
     /// For a ticket.
     Markdown,
-    /// One finding a line, as JSON.
+    /// One JSON object per finding and line.
     Jsonl,
     /// For spreadsheets.
     Csv,

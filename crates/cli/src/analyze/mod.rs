@@ -74,7 +74,7 @@ pub(crate) struct AnalyzeArgs {
 
     #[command(flatten)]
     selection: Selection,
-    /// Report only what overlaps the last epoch at or before this time.
+    /// Report only findings that overlap the last epoch at or before this time.
     #[arg(long, value_name = "TIME", conflicts_with_all = ["from", "to"])]
     at: Option<Time>,
 

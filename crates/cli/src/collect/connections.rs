@@ -81,7 +81,7 @@ pub(super) struct ConnectionArgs {
     #[arg(long, alias = "tlsfirst", help_heading = "All connections")]
     pub(super) tls_first: bool,
 
-    /// Prefix of inboxes, if permissions require another one than `_INBOX`
+    /// Inbox prefix, if permissions do not allow `_INBOX`
     #[arg(long, value_name = "PREFIX", help_heading = "All connections")]
     pub(super) inbox_prefix: Option<String>,
 

@@ -77,7 +77,7 @@ pub(crate) struct CollectArgs {
     #[command(flatten)]
     record: RecordArgs,
 
-    /// Show the requests per endpoint, also if all were answered
+    /// Show the requests per endpoint, even if all were answered
     #[arg(short, long, help_heading = "Recording")]
     verbose: bool,
     /// Replace names and addresses by pseudonyms before anything is written, as `hindsight redact` does
@@ -137,7 +137,7 @@ pub(crate) struct RecordArgs {
           help_heading = "Timeouts")]
     timeout: Duration,
 
-    /// Time until a service that seems gone is asked again. Costs nothing while all services answer
+    /// Delay before a service that did not answer is asked again. Costs nothing while all services answer
     #[arg(long, value_name = "TIME", default_value = "5s", value_parser = duration::parse,
           help_heading = "Timeouts")]
     confirm_after: Duration,

@@ -62,13 +62,13 @@ pub(crate) struct GateArgs {
         help_heading = "Conditions"
     )]
     fail_on: Option<Least>,
-    /// Servers and services are as the inventory in the file of `--config` has them.
+    /// Servers and services match the inventory in the `--config` file.
     #[arg(long, requires = "config", help_heading = "Conditions")]
     inventory: bool,
     /// How long to wait.
     #[arg(long, value_name = "TIME", default_value = "10m", value_parser = duration::parse, help_heading = "Conditions")]
     within: Duration,
-    /// A recording from before the deployment. Without it, the first epoch is *before*.
+    /// A recording from before the deployment. Defaults to the first epoch that the gate records.
     #[arg(long, value_name = "PATH", help_heading = "Conditions")]
     baseline: Option<PathBuf>,
     /// Read thresholds, severities and exceptions from this file.

@@ -42,7 +42,7 @@ Examples:
   hindsight watch --context system --out recordings --webhook https://chat.example.org/hook \\
     --webhook-format chat
 
-`hindsight analyze recordings` tells the same later, with causes and evidence.
+`hindsight analyze recordings` reports the same findings later, with causes and evidence.
 
 Exit codes:
   0  it was stopped, or reached --count
@@ -59,24 +59,24 @@ pub(crate) struct WatchArgs {
     #[command(flatten)]
     collect: RecordArgs,
     /// How events are printed.
-    #[arg(long, value_enum, default_value_t, help_heading = "Telling")]
+    #[arg(long, value_enum, default_value_t, help_heading = "Notifications")]
     format: Format,
-    /// Tell only of findings that are at least this severe.
-    #[arg(long, visible_alias = "min-severity", value_name = "SEVERITY", help_heading = "Telling")]
+    /// Report only findings of at least this severity.
+    #[arg(long, visible_alias = "min-severity", value_name = "SEVERITY", help_heading = "Notifications")]
     #[arg(value_enum, default_value_t = Least::Info)]
     least: Least,
     /// Send each event to this URL, as JSON in a POST request. Failed requests are retried.
-    #[arg(long, value_name = "URL", help_heading = "Telling")]
+    #[arg(long, value_name = "URL", help_heading = "Notifications")]
     #[arg(env = "HINDSIGHT_WEBHOOK", hide_env_values = true)]
     webhook: Option<String>,
     /// What the requests to the webhook contain.
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT", help_heading = "Telling")]
+    #[arg(long, value_enum, default_value_t, value_name = "FORMAT", help_heading = "Notifications")]
     webhook_format: WebhookFormat,
     /// Serve open findings as metrics for Prometheus. The port has no password.
-    #[arg(long, value_name = "HOST:PORT", help_heading = "Telling")]
+    #[arg(long, value_name = "HOST:PORT", help_heading = "Notifications")]
     metrics: Option<String>,
     /// Read thresholds, severities and exceptions from this file.
-    #[arg(long, value_name = "FILE", help_heading = "Telling")]
+    #[arg(long, value_name = "FILE", help_heading = "Notifications")]
     config: Option<PathBuf>,
 }
 

@@ -62,7 +62,12 @@ pub(crate) struct WatchArgs {
     #[arg(long, value_enum, default_value_t, help_heading = "Notifications")]
     format: Format,
     /// Report only findings of at least this severity.
-    #[arg(long, visible_alias = "min-severity", value_name = "SEVERITY", help_heading = "Notifications")]
+    #[arg(
+        long,
+        visible_alias = "min-severity",
+        value_name = "SEVERITY",
+        help_heading = "Notifications"
+    )]
     #[arg(value_enum, default_value_t = Least::Info)]
     least: Least,
     /// Send each event to this URL, as JSON in a POST request. Failed requests are retried.
@@ -70,7 +75,13 @@ pub(crate) struct WatchArgs {
     #[arg(env = "HINDSIGHT_WEBHOOK", hide_env_values = true)]
     webhook: Option<String>,
     /// What the requests to the webhook contain.
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT", help_heading = "Notifications")]
+    #[arg(
+        long,
+        value_enum,
+        default_value_t,
+        value_name = "FORMAT",
+        help_heading = "Notifications"
+    )]
     webhook_format: WebhookFormat,
     /// Serve open findings as metrics for Prometheus. The port has no password.
     #[arg(long, value_name = "HOST:PORT", help_heading = "Notifications")]

@@ -10,12 +10,13 @@ use nats_hindsight_tests::recording::fixtures;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 
 /// The pages that show what a command prints for one of the fixtures.
-const WITH_OUTPUT: [&str; 5] = [
+const WITH_OUTPUT: [&str; 6] = [
     "README.md",
     "docs/reports.md",
     "docs/inputs.md",
     "docs/timeline-and-diff.md",
     "docs/times.md",
+    "docs/working-a-ticket.md",
 ];
 
 /// The arguments and the output of each console block that runs `hindsight` on a fixture.

@@ -58,7 +58,7 @@ pub struct Census {
     ports: BTreeMap<SmolStr, SmolStr>,
     gathered: bool,
     /// Servers whose requests timed out on the way through another server that answered nothing.
-    cut_off: BTreeSet<SmolStr>,
+    cut_off: BTreeMap<SmolStr, SmolStr>,
 }
 
 /// One server process.
@@ -294,10 +294,16 @@ impl Census {
         self.gathered
     }
 
-    /// Whether the requests to a server may never have reached it, because the server that the
-    /// collector was connected to answered nothing either.
+    /// Whether the requests to a server may never have reached it, because the connection of the
+    /// collector delivered no other reply either.
     pub fn was_cut_off(&self, id: &str) -> bool {
-        self.cut_off.contains(id)
+        self.cut_off.contains_key(id)
+    }
+
+    /// Whether the collector was connected to this server, and that connection delivered no reply.
+    #[doc(hidden)]
+    pub fn ends_stalled_connection(&self, id: &str) -> bool {
+        self.cut_off.get(id).is_some_and(|through| through == id)
     }
 }
 

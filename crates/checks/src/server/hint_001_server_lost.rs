@@ -21,10 +21,12 @@ use self::replacements::{Replacements, SeatKey};
 use self::visitors::Visitors;
 use crate::check::{Check, Follow, Scan};
 use crate::logged;
-use crate::report::Severity;
+use crate::report::{Severity, Verb};
 use crate::settings::Threshold;
 use crate::subjects::server;
-use crate::verdict::{Citation, EpochContext, Fact, Judging, Reason, entry, millis_between};
+use crate::verdict::{
+    Citation, EpochContext, Fact, Judging, Reason, Suspicion, entry, millis_between,
+};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_001",
@@ -165,7 +167,12 @@ impl State {
     ) {
         let subject = server(&cluster.key, &member.seat);
         let (kind, replaced_by) = match self.fate(cluster, member, census) {
-            Fate::Unknown(reason) => return out.unknown(subject, reason, Vec::new()),
+            Fate::Unknown(reason) => {
+                if census.ends_stalled_connection(&member.id) {
+                    out.suspect(subject.clone(), hung_or_stalled());
+                }
+                return out.unknown(subject, reason, Vec::new());
+            }
             Fate::Unresponsive => ("unresponsive", None),
             Fate::Lost => ("lost", None),
             Fate::Replaced(by) => ("replaced", Some(by)),
@@ -248,6 +255,12 @@ impl State {
             _ => Fate::Unknown(Reason::MembershipUnknown),
         }
     }
+}
+
+/// From one connection, a hung server and a stalled network look the same.
+fn hung_or_stalled() -> Suspicion {
+    let proof = "connect through another server or from another host, and record again";
+    Suspicion::new(Verb::BE, "hung, or the collector's connection stalled", proof)
 }
 
 /// Whether an unanswered request proves anything without the word of peers. The system account does not

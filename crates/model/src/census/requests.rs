@@ -30,12 +30,24 @@ pub(super) fn by_target(tables: &Tables<'_>) -> BTreeMap<SmolStr, ServerRequests
     all
 }
 
-/// The servers whose requests timed out on the way through another server that answered nothing.
-pub(super) fn cut_off(tables: &Tables<'_>, answering: &Servers) -> BTreeSet<SmolStr> {
-    let timed_out = tables.captures().filter(|capture| capture.status == Status::Timeout);
-    let behind_silent = timed_out.filter_map(|capture| {
-        let (target, through) = capture.target.as_deref().zip(capture.through.as_deref())?;
-        (target != through && answering.get(through).is_none()).then(|| target.into())
-    });
-    behind_silent.collect()
+/// The servers whose requests timed out on a connection that may have stalled, each with the server
+/// at which that connection ends.
+pub(super) fn cut_off(tables: &Tables<'_>, answering: &Servers) -> BTreeMap<SmolStr, SmolStr> {
+    let mut timed_out: BTreeSet<(&str, &str)> = BTreeSet::new();
+    let mut delivering: BTreeSet<&str> = BTreeSet::new();
+    for capture in tables.captures() {
+        let (Some(target), Some(through)) = (&capture.target, &capture.through) else { continue };
+        if capture.status == Status::Timeout {
+            timed_out.insert((target, through));
+        } else if capture.status == Status::Ok && capture.account.is_none() {
+            delivering.insert(through);
+        }
+    }
+    // If it stalls during the discovery, the nearest server has answered that, and nothing since.
+    let may_have_stalled = |through: &str| {
+        answering.get(through).is_none()
+            || (timed_out.contains(&(through, through)) && !delivering.contains(through))
+    };
+    let stalled = timed_out.iter().filter(|(_, through)| may_have_stalled(through));
+    stalled.map(|&(target, through)| (target.into(), through.into())).collect()
 }

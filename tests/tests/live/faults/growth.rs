@@ -159,12 +159,8 @@ fn a_link_that_is_too_slow_only_makes_epochs_partial() -> Any<()> {
     }
     let judged = judge(&Recording::folder(recorder.folder.path()), &[]);
     for server in ["A/a1", "A/a2", "A/a3"] {
-        let mut verdicts = judged.verdicts("HINT_001", server);
+        let verdicts = judged.verdicts("HINT_001", server);
         assert_eq!(verdicts.len(), 5, "{server}");
-        if server == "A/a1" {
-            // A link that stalls before the discovery looks like a hang of the server behind it.
-            verdicts.remove(1);
-        }
         assert!(!verdicts.contains(&"finding".to_owned()), "{server}: {verdicts:?}");
     }
     assert_eq!(judged.findings("SERVICE_002", "APP/orders").len(), 0);

@@ -4,6 +4,7 @@ mod notice;
 mod recorded;
 mod rows;
 mod rules;
+mod stalled;
 
 use nats_hindsight_tests::recording::Recording;
 use nats_hindsight_tests::recording::servers::cluster;

@@ -63,7 +63,9 @@ pub(crate) struct Group {
     pub(crate) unshown: u64,
     /// The members that the leader does not hear.
     pub(crate) silent: Vec<Silent>,
-    /// Evidence for these.
+    /// Whether every member has a time of last contact.
+    pub(super) has_contact: bool,
+    /// Evidence for the silent members.
     pub(crate) facts: Vec<Fact>,
 }
 
@@ -79,11 +81,16 @@ impl Group {
     pub(super) fn of<T: Grouped<Peer = P>, P: Peer>(
         seen: &Seen<'_, T>,
         leads_ms: i64,
+        had_contact: bool,
         at: &Judging<'_>,
     ) -> Result<Self, Hidden> {
         let after_ms = at.settings.millis(&SILENT_AFTER);
         let (mut listed, mut heard, mut unshown) = (0, 1, 0);
         let (mut silent, mut facts) = (Vec::new(), Vec::new());
+        // `active` is also 0 for a member that answers while the reply is written (`clusterInfo`). It means "never"
+        // only if this leader had no contact before either.
+        let is_overdue = leads_ms >= after_ms && !had_contact;
+        let mut has_contact = true;
         for row in seen.row()?.below::<P>() {
             listed += 1;
             if row.get(P::NAME).is_err() {
@@ -92,7 +99,8 @@ impl Group {
             }
             let member = Member::of(&row)?;
             let answered = || seen.attendance().answered(&seen.name_of(&member.name));
-            if !member.is_silent(leads_ms >= after_ms, answered, after_ms) {
+            has_contact &= member.active_ns > 0;
+            if !member.is_silent(is_overdue, answered, after_ms) {
                 heard += 1;
                 continue;
             }
@@ -109,7 +117,15 @@ impl Group {
         silent.order_by(|a, b| a.name.cmp(&b.name));
         let (told, needed) = T::told(seen);
         let size = told.unwrap_or(0).max(listed + 1);
-        Ok(Self { size, needed: needed.unwrap_or(size / 2 + 1), heard, unshown, silent, facts })
+        Ok(Self {
+            size,
+            needed: needed.unwrap_or(size / 2 + 1),
+            heard,
+            unshown,
+            silent,
+            has_contact,
+            facts,
+        })
     }
 
     /// The names of the members that the leader does not hear.

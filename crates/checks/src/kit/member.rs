@@ -22,7 +22,7 @@ pub(crate) struct Member {
     pub(crate) name: SmolStr,
     current: bool,
     offline: bool,
-    active_ns: u64,
+    pub(super) active_ns: u64,
 }
 
 impl Member {

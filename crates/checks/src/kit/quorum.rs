@@ -30,6 +30,8 @@ pub(crate) struct Lead {
     /// The first epoch without a leader.
     leaderless: Option<Timestamp>,
     members: Vec<SmolStr>,
+    /// Whether the leader gave a time of last contact for every member when it last reported.
+    had_contact: bool,
 }
 
 impl Lead {
@@ -37,6 +39,7 @@ impl Lead {
     fn leads_ms(&mut self, (leader, told): (SmolStr, Option<Timestamp>), now: Timestamp) -> i64 {
         if self.leader != leader {
             (self.leader, self.since) = (leader, Some(now));
+            self.had_contact = false;
         }
         self.leaderless = None;
         let since = told.or(self.since).unwrap_or(now);
@@ -50,7 +53,9 @@ impl Lead {
         at: &Judging<'_>,
     ) -> Result<Group, Hidden> {
         let leads_ms = self.leads_ms(T::leader(seen)?, at.context.time);
-        Group::of::<T, T::Peer>(seen, leads_ms, at)
+        let group = Group::of::<T, T::Peer>(seen, leads_ms, self.had_contact, at)?;
+        self.had_contact = group.has_contact;
+        Ok(group)
     }
 
     /// Judges a group that could decide and has no leader. That is an election, unless it lasts.

@@ -9,36 +9,21 @@
 //! Other programs judge recordings with it like this:
 //!
 //! ```
-//! use std::ops::ControlFlow;
+//! use nats_hindsight_analyzer::{Analysis, Ticket};
 //!
-//! use nats_hindsight_analyzer::engine::{Follower, Options, analyze};
-//! use nats_hindsight_analyzer::{Limits, Source, open};
-//!
-//! // A file, a folder or an archive; `Source::Held` takes bytes from anywhere else.
-//! let recording = Source::Path("../../fixtures/hung-server".into());
-//! // The answer to each call says whether to go on.
-//! let intake = open(&[recording], &Limits::default(), &|_, _| ControlFlow::Continue(()))?;
-//! let options = Options::default();
-//!
-//! // The whole recording at once.
-//! let report = analyze(&intake, &options, &|_, _| ControlFlow::Continue(()))?;
+//! let ticket = Ticket::open(["../../fixtures/hung-server"])?;
+//! let report = Analysis::default().run(&ticket)?;
 //! assert_eq!(report.systems[0].findings[0].says.to_string(), "billing was down: unreachable together with a3");
-//!
-//! // Epoch after epoch, as they come. Memory does not grow with their number.
-//! let mut follower = Follower::new("prod", &options)?;
-//! for epoch in &intake.epochs {
-//!     let news = follower.add(epoch);
-//!     for finding in news.opened {
-//!         println!("{} {}", news.epoch.time, finding.says);
-//!     }
-//! }
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
 //! [`engine::each_system`] hands over the report of each system when it is made, for recordings of
-//! many systems.
+//! many systems, and [`engine::Follower`] judges epochs as they come.
 
 pub mod aliases;
+mod analysis;
+#[doc(hidden)]
+pub mod changes;
 pub mod checks;
 pub mod engine;
 pub mod inventory;
@@ -49,8 +34,11 @@ mod renamed;
 pub mod schema;
 pub mod survey;
 
+pub use analysis::{Analysis, Ticket};
 pub use nats_hindsight_model::intake::{Source, open};
 pub use nats_hindsight_snapshot::format::Limits;
+#[doc(hidden)]
+pub use nats_hindsight_verdict::internal;
 pub use nats_hindsight_verdict::{check, plain, releases, report, settings, verdict, words};
 
 #[doc(hidden)]

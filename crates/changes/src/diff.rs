@@ -1,19 +1,18 @@
 //! How one recording, or one moment of it, differs from another.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::marker::PhantomData;
 
 use jiff::Timestamp;
-use nats_hindsight_analyzer::engine::{self, Follower, Progress};
-use nats_hindsight_analyzer::report::Finding;
-use nats_hindsight_export::table::{Role, Value};
-use nats_hindsight_export::{EpochRead, ExportError, Options, read};
+use nats_hindsight_analyzer::changes::{Change, State, Thing, compare};
+use nats_hindsight_analyzer::engine::{self, Progress, Verdicts};
+use nats_hindsight_analyzer::report::{Finding, Sentence, Severity, SystemReport, rfc3339};
+use nats_hindsight_analyzer::words::duration_ms;
+use nats_hindsight_export::{EpochRead, ExportError};
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_model::systems::System;
 use schemars::JsonSchema;
 use serde::Serialize;
-
-use crate::compare::{Change, compare};
-use crate::things::{PROCESS, Thing, Things, add, tables};
 
 /// A system as a recording shows it at a moment, or over a range of time.
 pub struct Moment<'a> {
@@ -21,10 +20,12 @@ pub struct Moment<'a> {
     pub system: String,
     /// The last epoch up to that moment.
     pub epoch: EpochRead,
-    things: Things,
-    follower: Follower<'a>,
+    state: State,
+    report: SystemReport,
+    verdicts: Verdicts,
+    options: PhantomData<&'a engine::Options>,
     /// The first epoch of the range, if it is one.
-    begin: Option<(EpochRead, Things)>,
+    begin: Option<State>,
     /// The findings of that moment; of a range, all that were open in it.
     findings: Vec<Finding>,
 }
@@ -84,6 +85,25 @@ pub struct Rate {
     pub before: Option<f64>,
 }
 
+impl Rate {
+    /// The rate in words, such as `a1: total_connections +0.13/s`.
+    pub fn says(&self) -> Sentence {
+        let words = |rate: f64| {
+            if self.counter == "disk_wait_time" {
+                #[expect(clippy::cast_possible_truncation, reason = "the cast saturates")]
+                return format!("+{}/s", duration_ms((rate / 1e6) as i64));
+            }
+            if rate > 0.0 && rate < 0.005 {
+                return "less than 0.01/s".to_owned();
+            }
+            format!("+{rate:.2}/s")
+        };
+        let before = self.before.map(|rate| format!(", before {}", words(rate)));
+        let rate = format!(": {} {}", self.counter, words(self.per_second));
+        self.thing.named().text(&rate).text(&before.unwrap_or_default())
+    }
+}
+
 /// The systems of a recording at a moment, or over a range of time.
 ///
 /// # Errors
@@ -137,55 +157,59 @@ fn moment<'a>(
     let epochs = system.epochs.iter().map(|(at, _)| &intake.epochs[*at]);
     let epochs: Vec<_> =
         epochs.filter(|epoch| range.until.is_none_or(|until| epoch.start() <= until)).collect();
-    let Some(last) = epochs.last().map(|epoch| epoch.start()) else { return Ok(None) };
-    let is_in = |start: Timestamp| range.from.is_some_and(|from| start >= from);
-    if range.from.is_some() && !is_in(last) {
+    let Some(last) = epochs.last() else { return Ok(None) };
+    let first = range.from.and_then(|from| epochs.iter().position(|epoch| epoch.start() >= from));
+    if range.from.is_some() && first.is_none() {
         return Ok(None);
     }
-    let mut follower = Follower::new(&system.label, judging)?;
-    let mut findings = BTreeMap::new();
-    for (at, epoch) in epochs.iter().enumerate() {
-        follower.add(epoch);
-        if is_in(epoch.start()) {
-            follower.open().into_iter().for_each(|one| keep_worst(&mut findings, one));
-        }
-        if progress(at + 1, epochs.len()).is_break() {
-            return Err(engine::EngineError::Stopped.into());
-        }
-    }
-    let things = |at: Timestamp| things_at(intake, &system.label, at, progress);
-    let first = epochs.iter().map(|epoch| epoch.start()).find(|start| is_in(*start));
-    let begin = first.map(things).transpose()?.flatten();
-    let Some((epoch, things)) = things(last)? else { return Ok(None) };
-    let findings =
-        if range.from.is_some() { findings.into_values().collect() } else { follower.open() };
-    Ok(Some(Moment { system: system.label.clone(), epoch, things, follower, begin, findings }))
+    // Lines that were logged after the last epoch belong to the end of the recording.
+    let to = (epochs.len() < system.epochs.len()).then(|| last.start());
+    let options = engine::Options { from: None, to, at: None, ..judging.clone() };
+    let (report, verdicts) =
+        engine::first_epochs(intake, system, epochs.len(), &options, progress)?;
+    let state = State::read(last);
+    Ok(Some(Moment {
+        system: system.label.clone(),
+        epoch: EpochRead {
+            time: state.time,
+            collector: last.head.collector.id.clone(),
+            complete: state.is_complete,
+        },
+        begin: first.map(|first| State::read(epochs[first])),
+        findings: open_after(&report, &rfc3339(first.map_or(*last, |first| epochs[first]).start())),
+        state,
+        report,
+        verdicts,
+        options: PhantomData,
+    }))
 }
 
-/// Keeps a finding as it was at its worst.
-fn keep_worst(all: &mut BTreeMap<String, Finding>, one: Finding) {
-    let known = all.get(&one.fingerprint);
-    if known.is_none_or(|known| known.severity <= one.severity) {
-        all.insert(one.fingerprint.clone(), one);
-    }
+/// The worst finding of each check and subject that was not over by a time.
+fn open_after(report: &SystemReport, time: &str) -> Vec<Finding> {
+    let mut seen = BTreeSet::new();
+    let open = report
+        .findings
+        .iter()
+        .filter(|finding| finding.closed.as_ref().is_none_or(|closed| closed.moment.when() > time));
+    open.filter(|finding| seen.insert(&finding.fingerprint)).cloned().collect()
 }
 
-/// The things of a system in the epoch of this time.
-fn things_at(
-    intake: &Intake,
-    system: &str,
-    at: Timestamp,
-    progress: &Progress<'_>,
-) -> Result<Option<(EpochRead, Things)>, ExportError> {
-    let (tables, mut things, mut seen) = (tables(), Things::new(), None);
-    read(intake, &tables, &Options::at(at), progress, &mut |part| {
-        if let Some(epoch) = part.epoch.filter(|_| part.system == system) {
-            seen = Some(epoch.clone());
-            add(&mut things, &tables, part.table, &part.rows);
-        }
-        Ok(())
-    })?;
-    Ok(seen.map(|epoch| (epoch, things)))
+impl Moment<'_> {
+    /// The severity of a finding at this moment, or the worst in this range.
+    fn severity(&self, finding: &Finding) -> Severity {
+        let Some(begin) = &self.begin else { return finding.severity };
+        let begin = rfc3339(begin.time);
+        let earlier = finding.changes.partition_point(|change| change.moment.time <= begin);
+        let within = finding.changes.iter().skip(earlier.saturating_sub(1));
+        within.map(|change| change.severity).max().unwrap_or(finding.severity)
+    }
+
+    /// Nobody who did not look can say that something is good.
+    fn shows_end_of(&self, finding: &Finding) -> bool {
+        let verdict = self.verdicts.on(finding, self.report.epochs.len().saturating_sub(1));
+        matches!(verdict, Some("ok" | "not_applicable"))
+            || self.report.findings.iter().any(|it| it.id == finding.id && it.closed.is_some())
+    }
 }
 
 /// What differs between two moments.
@@ -196,10 +220,7 @@ pub fn diff(before: &Moment<'_>, after: &Moment<'_>) -> Diff {
         after: after.epoch.time,
         complete_before: before.epoch.complete,
         complete: after.epoch.complete,
-        changes: compare(
-            (&before.things, before.epoch.complete),
-            (&after.things, after.epoch.complete),
-        ),
+        changes: compare(&before.state, &after.state),
         findings: findings(before, after),
         rates: rates(before, after),
     }
@@ -214,8 +235,8 @@ fn findings(before: &Moment<'_>, after: &Moment<'_>) -> Vec<FindingChange> {
     for finding in now {
         let how = match same(then, finding) {
             None => "new",
-            Some(known) if known.severity < finding.severity => "worse",
-            Some(known) if known.severity > finding.severity => "better",
+            Some(known) if before.severity(&known) < after.severity(finding) => "worse",
+            Some(known) if before.severity(&known) > after.severity(finding) => "better",
             Some(_) => continue,
         };
         all.push(FindingChange { how, finding: finding.clone() });
@@ -223,8 +244,7 @@ fn findings(before: &Moment<'_>, after: &Moment<'_>) -> Vec<FindingChange> {
     // An event such as a restart does not end.
     let lasting = then.iter().filter(|finding| !finding.momentary);
     for finding in lasting.filter(|finding| same(now, finding).is_none()).cloned() {
-        // Nobody who did not look can say that something is good.
-        let is_good = matches!(after.follower.verdict(&finding), Some("ok" | "not_applicable"));
+        let is_good = after.shows_end_of(&finding);
         all.push(FindingChange { how: if is_good { "gone" } else { "not_seen" }, finding });
     }
     all
@@ -233,10 +253,10 @@ fn findings(before: &Moment<'_>, after: &Moment<'_>) -> Vec<FindingChange> {
 /// How fast counters grew between two moments, or in each of two ranges.
 fn rates(before: &Moment<'_>, after: &Moment<'_>) -> Vec<Rate> {
     let (Some(first), Some(second)) = (&before.begin, &after.begin) else {
-        return grown((&before.epoch, &before.things), (&after.epoch, &after.things));
+        return grown(&before.state, &after.state);
     };
-    let then = grown((&first.0, &first.1), (&before.epoch, &before.things));
-    let mut now = grown((&second.0, &second.1), (&after.epoch, &after.things));
+    let then = grown(first, &before.state);
+    let mut now = grown(second, &after.state);
     let key = |rate: &Rate| (rate.thing.clone(), rate.counter.clone());
     let mut then: BTreeMap<_, f64> = then.iter().map(|rate| (key(rate), rate.per_second)).collect();
     for rate in &mut now {
@@ -252,22 +272,21 @@ fn rates(before: &Moment<'_>, after: &Moment<'_>) -> Vec<Rate> {
     now
 }
 
-fn grown(from: (&EpochRead, &Things), to: (&EpochRead, &Things)) -> Vec<Rate> {
-    let seconds = (to.0.time.as_millisecond() - from.0.time.as_millisecond()) as f64 / 1000.0;
+fn grown(from: &State, to: &State) -> Vec<Rate> {
+    let seconds = (to.time.as_millisecond() - from.time.as_millisecond()) as f64 / 1000.0;
     let mut all = Vec::new();
-    for (thing, facts) in to.1 {
-        let Some(known) = from.1.get(thing) else { continue };
+    for (thing, facts) in &to.things {
+        let Some(known) = from.things.get(thing) else { continue };
         // A new process counts from zero.
-        if seconds <= 0.0 || known.get(PROCESS) != facts.get(PROCESS) {
+        if seconds <= 0.0 || known.process != facts.process {
             continue;
         }
-        for (name, fact) in facts.iter().filter(|(_, fact)| fact.role == Role::Counter) {
-            let values = (known.get(name).map(|fact| &fact.value), &fact.value);
-            if let (Some(Value::Unsigned(then)), Value::Unsigned(now)) = values
-                && now > then
+        let before = known.counters();
+        for (counter, now) in facts.counters() {
+            if let Some(then) = before.get(&counter)
+                && now > *then
             {
                 let per_second = (now - then) as f64 / seconds;
-                let counter = name.to_string();
                 all.push(Rate { thing: thing.clone(), counter, per_second, before: None });
             }
         }

@@ -1,19 +1,16 @@
 //! What happened along a recording, in order.
 
-use std::collections::{BTreeMap, btree_map::Entry as Slot};
-
 use jiff::Timestamp;
-use nats_hindsight_analyzer::engine::{self, Progress};
+use nats_hindsight_analyzer::Analysis;
+use nats_hindsight_analyzer::engine::{self, Outcome, Progress};
 use nats_hindsight_analyzer::report::{Finding, Sentence, SystemReport};
 use nats_hindsight_analyzer::words::duration_ms;
-use nats_hindsight_export::{EpochRead, ExportError, Options, read};
+use nats_hindsight_export::ExportError;
 use nats_hindsight_model::intake::Intake;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::compare::{Change, What, compare};
-use crate::things::{Thing, Things, add, tables};
-use crate::{logged, pods};
+use crate::{Change, logged, pods};
 
 /// Something that happened.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
@@ -104,11 +101,13 @@ pub fn timeline(
     judging: engine::Options,
     progress: &Progress<'_>,
 ) -> Result<Vec<Happened>, ExportError> {
-    let report = engine::analyze(intake, &judging, progress)?;
+    let threads = judging.threads;
+    let outcome = Analysis::from(judging).with_changes().with_progress(progress).outcome(intake)?;
+    let report = &outcome.report;
     let mut all: Vec<Happened> = report.systems.iter().flat_map(of_report).collect();
     all.extend(report.systems.iter().flat_map(pods::of));
-    all.extend(engine::logs(intake, judging.threads)?.iter().flat_map(logged::of));
-    all.extend(changes(intake, judging, progress)?);
+    all.extend(engine::logs(intake, threads)?.iter().flat_map(logged::of));
+    all.extend(of_changes(&outcome));
     // What changed comes before what it led to.
     all.sort_by(|a, b| (a.time, &a.system, a.what.rank()).cmp(&(b.time, &b.system, b.what.rank())));
     Ok(all)
@@ -123,19 +122,24 @@ pub fn changes(
     judging: engine::Options,
     progress: &Progress<'_>,
 ) -> Result<Vec<Happened>, ExportError> {
-    let tables = tables();
-    let mut along = Along::default();
-    let options = Options { judging, name: None };
-    read(intake, &tables, &options, progress, &mut |part| {
-        if let Some(epoch) = part.epoch {
-            along.next_epoch(part.system, epoch);
-            add(&mut along.things, &tables, part.table, &part.rows);
-        }
-        Ok(())
-    })?;
-    along.finish_epoch();
-    along.happened.sort_by_key(|one| one.time);
-    Ok(along.happened)
+    let unjudged = Analysis::from(engine::Options { checks: Vec::new(), ..judging });
+    Ok(of_changes(&unjudged.with_changes().with_progress(progress).outcome(intake)?))
+}
+
+/// The changes that an analysis listed, in order.
+#[doc(hidden)]
+pub fn of_changes(outcome: &Outcome) -> Vec<Happened> {
+    let mut all = Vec::new();
+    for (system, changes) in &outcome.changes {
+        all.extend(changes.iter().map(|one| Happened {
+            time: one.time,
+            system: system.clone(),
+            says: one.change.says(),
+            what: Kind::Change(one.change.clone()),
+        }));
+    }
+    all.sort_by_key(|one| one.time);
+    all
 }
 
 /// What the report says of a system, with the moments.
@@ -172,73 +176,4 @@ fn of_report(system: &SystemReport) -> Vec<Happened> {
     let findings = system.findings.iter();
     let all = findings.clone().filter_map(opened).chain(findings.filter_map(closed));
     all.chain(system.pauses.iter().filter_map(pause)).collect()
-}
-
-/// Compares each epoch with the one before of the same collector: another one may see less.
-#[derive(Default)]
-struct Along {
-    now: Option<(String, EpochRead)>,
-    things: Things,
-    /// By system and collector, with whether everybody has answered once.
-    last: BTreeMap<(String, String), (Things, bool)>,
-    /// What was last told of a thing, so that a second collector does not tell it again.
-    told: BTreeMap<(String, Thing, String), What>,
-    happened: Vec<Happened>,
-}
-
-impl Along {
-    fn next_epoch(&mut self, system: &str, epoch: &EpochRead) {
-        if self.now.as_ref().is_some_and(|(of, now)| of == system && now == epoch) {
-            return;
-        }
-        self.finish_epoch();
-        self.now = Some((system.to_owned(), epoch.clone()));
-    }
-
-    fn finish_epoch(&mut self) {
-        let things = std::mem::take(&mut self.things);
-        let Some((system, epoch)) = self.now.take() else { return };
-        // As exact as the report, so that what belongs together has the same time.
-        let time = Timestamp::from_millisecond(epoch.time.as_millisecond()).unwrap_or(epoch.time);
-        let (last, all_told) = match self.last.entry((system.clone(), epoch.collector)) {
-            Slot::Vacant(first) => {
-                first.insert((things, epoch.complete));
-                return;
-            }
-            Slot::Occupied(last) => last.into_mut(),
-        };
-        let mut offline = Things::new();
-        for change in compare((last, *all_told), (&things, epoch.complete)) {
-            // The findings say who did not answer, and what is offline.
-            if change.what == What::NotSeen {
-                if epoch.complete {
-                    offline.extend(last.remove_entry(&change.thing));
-                }
-                continue;
-            }
-            let field = match &change.what {
-                What::Changed { field, .. } => field.clone(),
-                _ => String::new(),
-            };
-            let key = (system.clone(), change.thing.clone(), field);
-            if self.told.insert(key, change.what.clone()).as_ref() != Some(&change.what) {
-                self.happened.push(Happened {
-                    time,
-                    system: system.clone(),
-                    says: change.says(),
-                    what: Kind::Change(change),
-                });
-            }
-        }
-        if epoch.complete {
-            (*last, *all_told) = (things, true);
-            // What comes back with its server is not new.
-            last.extend(offline);
-        } else {
-            // Whoever is missing may still be there.
-            for (thing, facts) in things {
-                last.entry(thing).or_default().extend(facts);
-            }
-        }
-    }
 }

@@ -12,10 +12,14 @@ mod services;
 mod subjects;
 
 pub mod accounts;
+#[doc(hidden)]
+pub mod causes;
 pub mod change;
 pub mod cluster;
 pub mod conn;
 pub mod consumer;
+#[doc(hidden)]
+pub mod healthy;
 pub mod inventory;
 pub mod jetstream;
 pub mod leaf;
@@ -29,7 +33,9 @@ pub mod service;
 pub mod skew;
 pub mod user;
 
-use nats_hindsight_verdict::{check, releases, report, settings, verdict, words};
+#[doc(hidden)]
+pub use logged::kit::{asset as logged_asset, seat as logged_server};
+use nats_hindsight_verdict::{check, internal, releases, report, settings, verdict, words};
 
 use crate::check::Check;
 

@@ -174,16 +174,7 @@ pub(crate) struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     pub(crate) fn new(epoch: &'a Epoch, joins: &'a JoinCache, system: &str) -> Self {
-        // The reply that says the most of a server has its name.
-        let mut servers: BTreeMap<&str, &ServerIdentity> = BTreeMap::new();
-        let of_streams =
-            epoch.jsz.iter().filter(|record| record.from_api).map(|record| &*record.server);
-        for server in epoch.sightings.iter().map(|sighting| &*sighting.server).chain(of_streams) {
-            let known = servers.entry(&server.id).or_insert(server);
-            if known.version.is_none() {
-                *known = server;
-            }
-        }
+        let servers = epoch.identities();
         Self {
             view: View::new(epoch, Endpoints::ALL, joins),
             common: [

@@ -25,7 +25,7 @@ pub(crate) fn recorded(system: &SystemReport) -> String {
     let label = if is_default { String::new() } else { format!("{label}, ") };
     let text = match system.epochs.as_slice() {
         [] => "no epoch".to_owned(),
-        [first, ..] if system.has_only_logs() => {
+        [first, ..] if system.lacks_state() => {
             let zone = if system.clock.is_some() { ", zone not known" } else { "" };
             time_range_in(&first.time, system.end(), &system.zone()) + zone
         }

@@ -98,6 +98,21 @@ impl TomlFile {
         toml::from_str(text).map_err(|error| ConfigError::of_toml(&self.path, text, &error))
     }
 
+    /// Its content without some keys, which another type reads.
+    pub(crate) fn parse_without<T: DeserializeOwned>(
+        &self,
+        keys: &[&str],
+    ) -> Result<T, ConfigError> {
+        let text = self.certain_text()?;
+        let parsed = DeTable::parse(text).and_then(|mut table| {
+            for key in keys {
+                table.get_mut().remove(*key);
+            }
+            T::deserialize(toml::de::Deserializer::from(table))
+        });
+        parsed.map_err(|error| ConfigError::of_toml(&self.path, text, &error))
+    }
+
     /// Whether a code page was guessed, so that writing the text back may garble a comment.
     pub fn is_guessed(&self) -> bool {
         self.is_guessed

@@ -39,7 +39,9 @@ impl Loader {
         if !self.folders.contains(&canonical) {
             // A mistake in one file must not leave the checks of the others behind.
             let mut rules = self.rules.clone();
-            let found = own::each(folder, &mut |declared| rules.declare(declared).map(|_| ()))?;
+            let found = own::each(folder, &mut |declared, class| {
+                rules.declare_as(declared, class).map(|_| ())
+            })?;
             self.rules = rules;
             self.files.extend(found.files);
             if let Some(note) = self.note {

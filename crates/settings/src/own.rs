@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use nats_hindsight_analyzer::check::Check;
-use nats_hindsight_analyzer::checks::own::{Declaration, Mistake, declare};
+use nats_hindsight_analyzer::checks::own::{Classification, Declaration, Mistake, declare_as};
 use nats_hindsight_analyzer::registry::Rules;
 use toml::de::DeTable;
 
@@ -24,7 +24,9 @@ const KEYS: &[&str] = &["code", "finding"];
 /// If a file cannot be read, or a check has a mistake.
 pub fn read(folder: &Path) -> Result<Vec<&'static Check>, SettingsError> {
     let (mut rules, mut checks) = (Rules::default(), Vec::new());
-    each(folder, &mut |declared| rules.declare(declared).map(|check| checks.push(check)))?;
+    each(folder, &mut |declared, class| {
+        rules.declare_as(declared, class).map(|check| checks.push(check))
+    })?;
     Ok(checks)
 }
 
@@ -33,7 +35,7 @@ pub fn read(folder: &Path) -> Result<Vec<&'static Check>, SettingsError> {
 pub fn load(folder: &Path) -> Result<(), SettingsError> {
     static LOADED: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
     if LOADED.lock().unwrap_or_else(PoisonError::into_inner).insert(canonical(folder)?) {
-        each(folder, &mut declare)?;
+        each(folder, &mut declare_as)?;
     }
     Ok(())
 }
@@ -60,16 +62,16 @@ pub(crate) struct Found {
 /// Passes each declaration in a folder to `declare`, in the order of the file names.
 pub(crate) fn each(
     folder: &Path,
-    declare: &mut dyn FnMut(&Declaration) -> Result<(), Mistake>,
+    declare: &mut dyn FnMut(&Declaration, &Classification) -> Result<(), Mistake>,
 ) -> Result<Found, SettingsError> {
     let mut found = find(folder).map_err(unreadable(folder))?;
     for path in &found.files {
         let file = TomlFile::read(path).map_err(unreadable(path))?;
-        let declared: Declaration = file.parse()?;
+        let declared: Declaration = file.parse_without(Classification::KEYS)?;
         if let Some(Mistake { field, why, .. }) = declared.tolerated() {
             found.notes.push(format!("{}: {field}: {why}. It is shown as written", path.display()));
         }
-        declare(&declared).map_err(|mistake| {
+        declare(&declared, &file.parse()?).map_err(|mistake| {
             let (shown, text) = (path.display().to_string(), file.text());
             ConfigError::new(&shown, text, place(text, &mistake), mistake.why)
         })?;

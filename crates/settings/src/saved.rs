@@ -137,7 +137,7 @@ fn litter_is_ignored_and_what_looks_like_a_check_is_loaded_or_named() {
         ("README.md", check),
         ("notes.txt", b"ask the edge team"),
     ]);
-    let found = own::each(top.path(), &mut |_| Ok(())).unwrap();
+    let found = own::each(top.path(), &mut |_, _| Ok(())).unwrap();
     assert_eq!(found.files, ["a.toml", "b.TOML", "c.toml.txt"].map(|name| top.path().join(name)));
     let named = ["a.toml.txt", "d.toml.disabled", "e.txt", "f.toml"];
     assert_eq!(found.notes.len(), named.len(), "{:?}", found.notes);

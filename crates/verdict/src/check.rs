@@ -9,6 +9,7 @@ use nats_hindsight_model::logs::Scene;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
 
+use crate::internal::{Profile, Role, Trouble};
 use crate::platform::PlatformRule;
 use crate::report::Severity;
 use crate::verdict::{Hearing, Judging};
@@ -75,6 +76,15 @@ impl Check {
         match &self.scan {
             Scan::Follow(follow) => follow.definition.map(|definition| definition as &dyn Any),
             Scan::Epoch(_) => None,
+        }
+    }
+
+    /// What its findings mean.
+    #[doc(hidden)]
+    pub const fn profile(&self) -> &Profile {
+        match &self.scan {
+            Scan::Follow(follow) => &follow.profile,
+            Scan::Epoch(_) => &Profile::PLAIN,
         }
     }
 
@@ -172,6 +182,7 @@ impl Scan {
             definition: None,
             logs: None,
             platform: None,
+            profile: Profile::PLAIN,
         })
     }
 
@@ -181,6 +192,52 @@ impl Scan {
     pub const fn and_logs(self, rule: LogRule) -> Self {
         let Self::Follow(follow) = self else { panic!("only a `Follow` check can judge logs") };
         Self::Follow(SequenceCheck { logs: Some(rule), ..follow })
+    }
+
+    /// Declares the class of its findings, by which the table of causes links them.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn finds(mut self, trouble: Trouble) -> Self {
+        self.profile().trouble = trouble;
+        self
+    }
+
+    /// Declares other classes for some kinds of its findings.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn or_by_kind(mut self, kinds: &'static [(&'static str, Trouble)]) -> Self {
+        self.profile().kinds = kinds;
+        self
+    }
+
+    /// Declares a role other than [`Role::Fault`].
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn role(mut self, role: Role) -> Self {
+        self.profile().role = role;
+        self
+    }
+
+    /// Declares the field that a finding highlights in the table row of its subject.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn marks(mut self, field: &'static str) -> Self {
+        self.profile().marks.field = Some(field);
+        self
+    }
+
+    /// Declares that a finding highlights the connections that it cites, and perhaps one of their fields.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn marks_connections(mut self, field: Option<&'static str>) -> Self {
+        self.profile().marks.connections = true;
+        self.profile().marks.connection_field = field;
+        self
+    }
+
+    const fn profile(&mut self) -> &mut Profile {
+        let Self::Follow(follow) = self else { panic!("only a `Follow` check has a profile") };
+        &mut follow.profile
     }
 
     /// For a check that judges nothing but server logs.
@@ -272,6 +329,8 @@ pub struct SequenceCheck {
     pub logs: Option<LogRule>,
     #[doc(hidden)]
     pub platform: Option<PlatformRule>,
+    #[doc(hidden)]
+    pub profile: Profile,
 }
 
 fn judge<T: Follow>(state: &mut dyn Any, facts: &dyn Any, out: &mut Judging<'_>) {

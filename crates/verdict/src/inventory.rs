@@ -19,7 +19,7 @@ pub struct Inventory {
     /// What is known about releases, if it is not the built-in data.
     #[serde(skip)]
     pub releases: Option<Arc<Releases>>,
-    /// The Kubernetes workloads of the system under judgement. The engine sets them.
+    /// Not read. A literal that lists all fields of 0.2.0 needs it.
     #[doc(hidden)]
     #[serde(skip)]
     pub platform: Option<Arc<Joined>>,

@@ -6,6 +6,8 @@
 //! only because the checks or the engine need them, and may change in any release.
 
 pub mod check;
+#[doc(hidden)]
+pub mod internal;
 pub mod inventory;
 pub mod plain;
 #[doc(hidden)]

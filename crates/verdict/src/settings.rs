@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use jiff::Timestamp;
+use nats_hindsight_model::platform::Joined;
 
 use crate::check::Check;
 use crate::inventory::Inventory;
@@ -151,12 +152,26 @@ impl Settings {
 pub struct CheckSettings<'a> {
     check: &'static Check,
     settings: &'a Settings,
+    workloads: Option<&'a Joined>,
 }
 
 impl<'a> CheckSettings<'a> {
     #[doc(hidden)]
     pub fn new(check: &'static Check, settings: &'a Settings) -> Self {
-        Self { check, settings }
+        Self { check, settings, workloads: None }
+    }
+
+    /// The same for a system whose Kubernetes workloads are known.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn with_workloads(self, workloads: Option<&'a Joined>) -> Self {
+        Self { workloads, ..self }
+    }
+
+    /// The workloads, which set limits such as that of a container's memory.
+    #[doc(hidden)]
+    pub const fn workloads(&self) -> Option<&'a Joined> {
+        self.workloads
     }
 
     /// The check that judges.

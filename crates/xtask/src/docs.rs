@@ -14,7 +14,7 @@ use nats_hindsight_render::page;
 use nats_hindsight_testkit::workspace_root;
 use nats_hindsight_tests::parity;
 
-use crate::{Outcome, log_page, table_page};
+use crate::{Outcome, cause_page, log_page, table_page};
 
 /// Folders with generated files only.
 const CHECKS: &str = "checks";
@@ -69,6 +69,7 @@ fn generated() -> Result<BTreeMap<PathBuf, String>, serde_json::Error> {
         files.insert(tables.join(format!("{}.md", table.name())), table_page::of(table, &checks));
     }
     files.insert(tables.join("README.md"), table_page::index());
+    files.insert("causes.md".into(), cause_page::page());
     files.insert("log-lines.md".into(), log_page::page());
     files.insert("nats-audit.md".into(), parity::page::page());
     for (name, schema) in printed::schemas() {

@@ -2,6 +2,7 @@
 
 mod alarms;
 mod bench;
+mod cause_page;
 mod demo;
 mod dist;
 mod docs;

@@ -61,6 +61,7 @@ mod service_002;
 mod skew_001;
 mod skew_002;
 mod skew_003;
+mod sources;
 mod story;
 mod streams;
 mod tickets;

@@ -97,7 +97,7 @@ fn a_check_requires_what_its_kinds_of_subjects_require() {
     }
 }
 
-/// A misspelt code in `explained_by`, `explained_by_any` or `TOLD_BY` matches no finding, and nothing else fails.
+/// A misspelt code in `same_as`, `TOLD_BY` or a topic of good news matches no finding, and nothing else fails.
 /// Codes also reach these through constants and closures, so every literal that has the shape of a code counts.
 #[test]
 fn every_code_that_a_check_names_exists() {
@@ -117,7 +117,7 @@ fn every_code_that_a_check_names_exists() {
             }
         }
     }
-    assert!(named.contains("HINT_001"), "the codes in `explained_by` were not found");
+    assert!(named.contains("HINT_001"), "the codes in the topics were not found");
     for code in registry::all().iter().flat_map(|check| check.told_by()) {
         assert!(named.contains(*code), "{code} of `TOLD_BY` was not found");
     }

@@ -9,7 +9,6 @@ use crate::report::{Subject, SystemReport};
 /// Shows accounts and users by name if one is known. Until here they are known by id, because a name
 /// may be in one epoch and not in the next.
 pub(super) fn show_names(report: &mut SystemReport, names: &BTreeMap<SmolStr, SmolStr>) {
-    let findings = report.findings.iter_mut().map(|finding| &mut finding.subject);
     let unknowns = report
         .unknowns
         .iter_mut()
@@ -18,7 +17,7 @@ pub(super) fn show_names(report: &mut SystemReport, names: &BTreeMap<SmolStr, Sm
         report.blind.iter_mut().flat_map(|blind| blind.subjects.iter_mut().chain(&mut blind.by));
     let exceptions = report.exceptions.iter_mut().map(|exception| &mut exception.subject);
     let unseen = report.unseen.iter_mut().flat_map(|unseen| &mut unseen.subjects);
-    let all = findings.chain(unknowns).chain(blind).chain(exceptions).chain(unseen);
+    let all = unknowns.chain(blind).chain(exceptions).chain(unseen);
     all.for_each(|subject| show_name(subject, names));
 }
 

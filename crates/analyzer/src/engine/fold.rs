@@ -3,9 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use nats_hindsight_verdict::internal::Trouble;
 use smol_str::SmolStr;
 
 use super::by_subject::BySubject;
+use super::conclude::{Acceptance, Policy};
 use super::figures::Figures;
 use super::intervals::{Intervals, NOT_RECORDED, PlacedVerdict};
 use super::measures::Measures;
@@ -37,9 +39,6 @@ pub struct VerdictRow {
     /// Why it is unknown.
     pub reason: Option<&'static str>,
 }
-
-/// The check that says whether a service without an instance is down.
-const SERVICE_DOWN: &str = "SERVICE_002";
 
 /// A finding that the configuration allows: kind, subject and the reason given there.
 type Allowed = (&'static str, Subject, String);
@@ -77,14 +76,8 @@ pub(super) struct Fold<'a> {
 
 impl<'a> Fold<'a> {
     pub(super) fn new(checks: &Checks, options: &'a Options, extent: Extent) -> Self {
-        let totals = |check: &&'static Check| CheckTotals {
-            code: check.code,
-            subjects: 0,
-            ok: 0,
-            finding: 0,
-            unknown: 0,
-            not_applicable: 0,
-        };
+        let totals =
+            |check: &&'static Check| CheckTotals { code: check.code, ..CheckTotals::default() };
         Self {
             checks: Arc::clone(checks),
             options,
@@ -116,21 +109,14 @@ impl<'a> Fold<'a> {
         mut judgement: Judgement,
     ) {
         let epoch = context.epoch;
-        let (accepted, code) = (&self.options.settings.exceptions, self.checks[check].code);
-        let worst = (self.checks[check].severity, context.time);
-        judgement.suspicions.retain(|(subject, _)| accepted.accept(code, subject, worst).is_none());
+        let (policy, declared) = (Policy::new(&self.options.settings), self.checks[check]);
+        judgement.suspicions.retain(|(subject, _)| {
+            policy.accepts(declared, subject, declared.severity, context.time).is_none()
+        });
         self.suspicions.add(check, epoch, &mut judgement);
-        let severity = self.options.settings.severities.get(self.checks[check].code).copied();
         let time = context.time;
-        let placed = PlacedVerdict {
-            epoch,
-            time,
-            track,
-            members: &[],
-            severity,
-            updated_details: None,
-            why: None,
-        };
+        let placed =
+            PlacedVerdict { epoch, time, track, members: &[], updated_details: None, why: None };
         let mut blame = Blame::new(roll, self.checks[check]);
         for number in judgement.recreated.iter().filter_map(|subject| self.numbers.get(subject)) {
             if self.intervals[check].get(number).is_some_and(Intervals::is_open) {
@@ -244,10 +230,13 @@ impl<'a> Fold<'a> {
         verdict: Verdict,
     ) -> Verdict {
         let Verdict::Finding(draft) = &verdict else { return verdict };
-        let (settings, code) = (&self.options.settings, self.checks[check].code);
-        let severity = settings.severities.get(code).copied().unwrap_or(draft.severity);
-        let accepted = settings.exceptions.accept(code, subject, (severity, context.time));
-        let Some((kind, reason)) = accepted else { return verdict };
+        let accepted = Policy::new(&self.options.settings).accepts(
+            self.checks[check],
+            subject,
+            draft.severity,
+            context.time,
+        );
+        let Some(Acceptance { kind, reason }) = accepted else { return verdict };
         let allowed = (kind, subject.clone(), reason);
         self.exceptions.entry((check, allowed)).or_default().insert(context.epoch);
         Verdict::NotApplicable(Some(Closing::ended("the configuration accepts it")))
@@ -280,7 +269,8 @@ impl<'a> Fold<'a> {
         self.numbers.end_epoch();
         self.measures.end_epoch(context.epoch);
         self.intervals.iter_mut().for_each(BySubject::end_epoch);
-        let down = self.checks.iter().position(|check| check.code == SERVICE_DOWN);
+        let down =
+            self.checks.iter().position(|check| check.profile().trouble == Trouble::ServiceDown);
         let intervals = down.map(|check| &self.intervals[check]);
         self.histories.add(track, joins, context, |key| {
             let (account, service) = (key.0.clone(), key.1.clone());

@@ -6,27 +6,26 @@ use std::mem::take;
 use jiff::Timestamp;
 use nats_hindsight_model::decode::DecodeCache;
 use nats_hindsight_model::intake::EpochIndex;
-use nats_hindsight_model::order::Order as _;
 use rayon::ThreadPool;
 
 use super::by_subject::BySubject;
+use super::conclude::{Context, conclude};
 use super::display::show_name;
-use super::findings::{Epochs, findings};
+use super::epochs::Epochs;
 use super::fold::Fold;
 use super::intervals::Intervals;
 use super::judge::{GENERATION, cache};
+use super::moment::verdict_on;
 use super::observe::observe;
-use super::options::{Checks, Extent, Options};
+use super::options::{Checks, Extent, Options, Request};
 use super::overview::Caveat;
 use super::range::Range;
-use super::report::order;
 use super::timeline::{Timeline, Track};
 use super::unknowns::Unknowns;
 use super::{EngineError, overview, pool};
 use crate::pace::Pace;
 use crate::report::{
-    BlindSpot, EpochRow, Finding, Headline, Overview, Problem, Report, Story, SystemReport,
-    fingerprint, rfc3339,
+    BlindSpot, EpochRow, Finding, Headline, Problem, Report, SourceCoverage, SystemReport, rfc3339,
 };
 use crate::verdict::EpochContext;
 
@@ -90,7 +89,7 @@ impl<'a> Follower<'a> {
                 label.to_owned(),
                 &checks,
                 options,
-                Extent::Findings,
+                Request::default(),
                 Vec::new(),
             ),
             checks,
@@ -150,30 +149,12 @@ impl<'a> Follower<'a> {
     /// The findings that last as a report, for outputs that show the present.
     pub fn report(&self, last: &EpochRow) -> Report {
         let mut system = SystemReport {
-            logs: Vec::new(),
-            unknown_lines: Vec::new(),
-            clock: None,
-            platform: None,
-            range: None,
             system: self.timeline.label.clone(),
-            headline: Headline::default(),
-            story: Story::default(),
-            events: Vec::new(),
+            sources: vec![SourceCoverage::of_epochs(1)],
             epochs: vec![last.clone()],
             findings: self.findings(),
-            unproven: Vec::new(),
-            unknowns: Vec::new(),
-            blind: Vec::new(),
-            exceptions: Vec::new(),
-            unseen: Vec::new(),
             checks: self.timeline.fold.totals.clone(),
-            servers: Vec::new(),
-            services: Vec::new(),
-            pauses: Vec::new(),
-            coverage: Vec::new(),
-            overview: Overview::default(),
-            topology: None,
-            tables: None,
+            ..SystemReport::default()
         };
         let caveat = Caveat::of(&system, &self.timeline.fold.presences, 0).sentences(&[]);
         system.headline = Headline { says: caveat.clone(), caveat, ..Headline::default() };
@@ -185,11 +166,7 @@ impl<'a> Follower<'a> {
     pub fn verdict(&self, finding: &Finding) -> Option<&'static str> {
         let check = self.checks.iter().position(|check| check.code == finding.code)?;
         let fold = &self.timeline.fold;
-        let mut intervals = fold.intervals.get(check)?.iter();
-        let (_, of) = intervals.find(|(number, _)| {
-            fingerprint(finding.code, fold.numbers.subject(*number)) == finding.fingerprint
-        })?;
-        of.verdict_in(self.count.checked_sub(1)?)
+        verdict_on(finding, &fold.intervals[check], &fold.numbers, self.count.checked_sub(1)?)
     }
 
     /// The track of an epoch, and its place in time.
@@ -234,19 +211,21 @@ impl<'a> Follower<'a> {
         let fold = &self.timeline.fold;
         let uuid = |at: usize| self.uuids.get(&at).map(String::as_str);
         let epochs = Epochs { count: self.count, uuid: &uuid };
-        let mut all = Vec::new();
-        for (of_check, check) in fold.intervals.iter().zip(&*self.checks) {
-            for (number, of) in of_check.iter().filter(|(_, of)| of.has_any()) {
-                all.extend(findings(of.clone(), check, fold.numbers.subject(number), &epochs));
-            }
-        }
-        for finding in &mut all {
-            show_name(&mut finding.subject, &fold.names);
-        }
-        all.order_by(|a, b| order(a).cmp(&order(b)));
-        let end = self.collectors.iter().map(|collector| collector.last).max();
-        overview::explain(&mut all, &end.map(rfc3339).unwrap_or_default());
-        all
+        let end = self
+            .collectors
+            .iter()
+            .map(|collector| collector.last)
+            .max()
+            .map(rfc3339)
+            .unwrap_or_default();
+        let context = Context {
+            options: self.options,
+            extent: Extent::Findings,
+            range: &Range::default(),
+            names: &fold.names,
+            end: &end,
+        };
+        conclude(fold.episodes(&epochs), &mut [], &context).findings
     }
 
     /// Drops what only a report of the whole sequence would need.

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use serde_json::Value;
 use smol_str::SmolStr;
 
-use crate::report::{Change, Closed, Gap, Moment, Opened, Severity, VerdictRun, rfc3339};
+use crate::report::{Change, Closed, Gap, Moment, Opened, VerdictRun, rfc3339};
 use crate::verdict::{Claim, Closing, FindingDraft, UNKNOWN, Verdict, Why};
 
 /// Reason of a gap that is a step between two epochs.
@@ -27,8 +27,6 @@ pub(super) struct PlacedVerdict<'a> {
     pub(super) track: usize,
     /// The members that the check saw to be good, in order.
     pub(super) members: &'a [SmolStr],
-    /// Severity from the configuration, if it sets one.
-    pub(super) severity: Option<Severity>,
     /// New details for the open interval, if the verdict is no finding.
     pub(super) updated_details: Option<&'a Value>,
     /// The reason to report in place of the one that the check gave.
@@ -74,8 +72,6 @@ pub(super) struct OpenInterval {
     pub(super) last_seen: Moment,
     pub(super) gaps: Vec<Gap>,
     pub(super) changes: Vec<Change>,
-    pub(super) worst: Severity,
-    pub(super) severity: Severity,
     pub(super) draft: FindingDraft,
     /// The claim with which it opened.
     pub(super) first_claim: Box<Claim>,
@@ -199,7 +195,7 @@ impl Intervals {
     }
 
     fn open_or_extend(&mut self, placed: &PlacedVerdict<'_>, draft: FindingDraft) {
-        let severity = placed.severity.unwrap_or(draft.severity);
+        let severity = draft.severity;
         let moment = moment((placed.epoch, placed.time));
         let change = |draft: &FindingDraft| Change {
             moment: moment.clone(),
@@ -213,11 +209,9 @@ impl Intervals {
             self.open = Some(Box::new(open));
             return;
         };
-        if open.severity != severity || open.draft.key_fields != draft.key_fields {
+        if open.draft.severity != severity || open.draft.key_fields != draft.key_fields {
             open.changes.push(change(&draft));
         }
-        open.worst = open.worst.max(severity);
-        open.severity = severity;
         let claim = draft.claim.clone().after(&open.draft.claim);
         open.draft = FindingDraft { claim, ..draft };
         open.last_seen = moment;
@@ -309,8 +303,6 @@ impl OpenInterval {
             },
             last_seen: moment,
             gaps: Vec::new(),
-            worst: first.severity,
-            severity: first.severity,
             changes: vec![first],
             first_claim: Box::new(draft.claim.clone()),
             draft,

@@ -16,12 +16,13 @@ use rayon::ThreadPool;
 use super::figures::{Sampler, shared_columns};
 use super::logs::slices;
 use super::observe::observe;
-use super::options::{Checks, Extent, Options};
+use super::options::{Checks, Options, Request};
 use super::overview::Unread;
 use super::prefetch::Prefetch;
 use super::range::Range;
+use super::report::SystemEvidence;
 use super::timeline::{Judged, Timeline, Track};
-use super::{Progress, Stopped, places, platform};
+use super::{Progress, Stopped, platform};
 use crate::check::Check;
 use crate::pace::Pace;
 use crate::report::EpochRow;
@@ -37,7 +38,7 @@ const MANY_PAGES: usize = 2000;
 pub(super) struct Job<'a> {
     pub(super) intake: &'a Intake,
     pub(super) options: &'a Options,
-    pub(super) extent: Extent,
+    pub(super) request: Request,
     pub(super) checks: &'a Checks,
     pub(super) pool: &'a ThreadPool,
     pub(super) progress: &'a Progress<'a>,
@@ -48,18 +49,50 @@ pub(super) struct Job<'a> {
 }
 
 impl Job<'_> {
-    /// Judges one system. `done` counts the epochs of all systems.
-    pub(super) fn judge(&self, system: &System, done: &mut usize) -> Result<Judged, Stopped> {
-        let options =
-            platform::join(self.intake, system, self.pool).map(|it| self.options.with_platform(it));
-        let options = options.as_ref().unwrap_or(self.options);
+    /// Judges the first `count` epochs of one system. `done` counts the epochs of all systems.
+    pub(super) fn judge(
+        &self,
+        system: &System,
+        count: usize,
+        done: &mut usize,
+    ) -> Result<Judged, Stopped> {
+        let workloads = platform::join(self.intake, system, self.pool);
         let tracks = (0..system.tracks.len()).map(|track| self.track(system, track)).collect();
         let mut timeline =
-            Timeline::new(system.label.clone(), self.checks, options, self.extent, tracks);
-        let contexts = contexts(system, self.intake);
+            Timeline::new(system.label.clone(), self.checks, self.options, self.request, tracks);
+        timeline.workloads = workloads.as_ref();
+        let evidence = SystemEvidence {
+            label: &system.label,
+            rows: self.replay(system, count, &mut timeline, done)?,
+            recorded: system
+                .epochs
+                .iter()
+                .take(count)
+                .map(|(at, _)| &self.intake.epochs[*at])
+                .collect(),
+            logs: (self.logs)().iter().find(|logs| logs.label == system.label),
+            workloads: workloads.as_ref(),
+            unread: self.unread.get_or_init(|| Unread::of(self.intake)),
+        };
+        Ok(timeline.finish(&evidence))
+    }
+
+    fn replay(
+        &self,
+        system: &System,
+        count: usize,
+        timeline: &mut Timeline<'_>,
+        done: &mut usize,
+    ) -> Result<Vec<EpochRow>, Stopped> {
+        let options = self.options;
+        let mut contexts = contexts(system, self.intake);
+        contexts.truncate(count);
         let shown = Range::last(options, contexts.iter().map(|context| context.time));
-        let sampler = Sampler::new(self.checks, self.extent, shown);
-        let extent = (self.extent, Some(&sampler));
+        let mut sampler = Sampler::new(self.checks, self.request.extent, shown);
+        if contexts.len() > 1 {
+            sampler = sampler.following_changes(self.request.lists_changes);
+        }
+        let extent = (self.request.extent, Some(&sampler));
         let prefetch = Prefetch::of(self.window(system));
         let at_a_time = system.epochs.len().clamp(1, prefetch.window());
         let cache = cache(self.checks).for_epochs(system.epochs.len());
@@ -81,7 +114,7 @@ impl Job<'_> {
                     });
                 };
                 (0..prefetch.window()).for_each(start_observing);
-                for (epoch, (_, track)) in system.epochs.iter().enumerate() {
+                for (epoch, (_, track)) in system.epochs.iter().take(count).enumerate() {
                     epochs.push(timeline.judge(prefetch.take(epoch), *track));
                     start_observing(epoch + prefetch.window());
                     *done += 1;
@@ -96,20 +129,13 @@ impl Job<'_> {
         // Freeing these takes a while, so another thread does it while the report is made.
         let states = timeline.take_states();
         self.pool.spawn(move || drop((cache, states)));
-        judged?;
-        let unread = self.unread.get_or_init(|| Unread::of(self.intake));
-        let logs = (self.logs)().iter().find(|logs| logs.label == system.label);
-        let mut judged = timeline.finish(epochs, (unread, logs), self.pool);
-        let indexes: Vec<_> =
-            system.epochs.iter().map(|(at, _)| &self.intake.epochs[*at]).collect();
-        places::complete(&mut judged.report, &indexes);
-        Ok(judged)
+        judged.map(|()| epochs)
     }
 
     /// Judges a system of which there are only logs. `is_first` says that the input has no system before it.
     pub(super) fn judge_logs(&self, logs: &SystemLogs, is_first: bool) -> Judged {
         let joined = self.intake.platform().map(|view| platform::join_logs(view, logs, is_first));
-        self.without_epochs((&logs.label, slices(logs)), Some(logs), joined)
+        self.without_epochs((&logs.label, slices(logs)), Some(logs), joined.as_ref())
     }
 
     /// Judges an input that has nothing but Kubernetes objects.
@@ -117,7 +143,7 @@ impl Job<'_> {
         self.without_epochs(
             (platform::LABEL, vec![platform::moment(view)]),
             None,
-            Some(view.alone(0)),
+            Some(&view.alone(0)),
         )
     }
 
@@ -125,17 +151,19 @@ impl Job<'_> {
         &self,
         (label, rows): (&str, Vec<EpochRow>),
         logs: Option<&SystemLogs>,
-        joined: Option<Joined>,
+        workloads: Option<&Joined>,
     ) -> Judged {
-        let options = joined.map(|joined| self.options.with_platform(joined));
-        let options = options.as_ref().unwrap_or(self.options);
+        let unread = self.unread.get_or_init(|| Unread::of(self.intake));
         let timeline =
-            Timeline::new(label.to_owned(), self.checks, options, self.extent, Vec::new());
-        timeline.finish(
+            Timeline::new(label.to_owned(), self.checks, self.options, self.request, Vec::new());
+        timeline.finish(&SystemEvidence {
+            label,
             rows,
-            (self.unread.get_or_init(|| Unread::of(self.intake)), logs),
-            self.pool,
-        )
+            recorded: Vec::new(),
+            logs,
+            workloads,
+            unread,
+        })
     }
 
     /// How many epochs are observed ahead: for each thread one in the making and one that waits. More

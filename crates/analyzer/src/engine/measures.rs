@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 
+use super::episode::Episode;
 use super::numbers::Number;
 use super::thinned::{CURVE, Thinned};
-use crate::report::{Amount, Contributor, Finding, Limit, Measure, Pause};
+use crate::report::{Amount, Contributor, Limit, Measure, Pause};
 use crate::verdict::{EpochContext, Reading, millis_between};
 
 /// Columns that all subjects without a finding share. Any of them may get one, and most never do.
@@ -62,7 +63,7 @@ impl Measures {
     pub(super) fn of(
         &self,
         (check, subject): (usize, Number),
-        finding: &Finding,
+        finding: &Episode,
         (epochs, pauses): (usize, &[Pause]),
     ) -> Option<Measure> {
         let own = self.0.range((check, subject, "")..(check, subject + 1, "")).map(|(_, one)| one);

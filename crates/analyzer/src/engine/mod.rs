@@ -14,18 +14,21 @@
 //! | `fold` | turns verdicts into intervals, by the `numbers` of their subjects |
 //! | `measures`, `thinned` | keep the numbers that checks measure, for curves |
 //! | `figures` | keeps what the overview, the topology and the tables show of the system |
-//! | `logs` | adds what server logs show, after the last epoch |
-//! | `report` | makes the report of a system from its intervals and gaps |
+//! | `epochs`, `logs`, `platform` | are the sources of evidence: each says what it shows as `episode`s |
+//! | `conclude` | merges these, applies the configuration, links causes, and writes the findings |
+//! | `report`, `overview` | make the report of a system, with its headline and its story |
 //!
 //! While an epoch is judged, the next few are observed in parallel, so memory does not grow with the
 //! length of the sequence.
 
 mod by_subject;
 mod collector_gaps;
+mod conclude;
 mod coverage;
 mod display;
+mod episode;
+mod epochs;
 mod figures;
-mod findings;
 mod fold;
 mod follow;
 mod identify;
@@ -33,6 +36,7 @@ mod intervals;
 mod judge;
 mod logs;
 mod measures;
+mod moment;
 mod numbers;
 mod observe;
 mod options;
@@ -65,12 +69,16 @@ use rayon::ThreadPool;
 pub(crate) use collector_gaps::noted_causes;
 pub use fold::VerdictRow;
 pub use follow::{Follower, News};
+#[doc(hidden)]
+pub use moment::{Verdicts, first_epochs};
 pub(crate) use observe::unknown_lines;
-use options::Extent;
 pub use options::Options;
+pub(crate) use options::{Extent, Request};
 
 use timeline::Judged;
 
+use crate::Analysis;
+use crate::changes::DatedChange;
 use crate::check::Check;
 use crate::registry::Rules;
 use crate::report::{Input, Problem, Report, SystemReport};
@@ -113,7 +121,7 @@ pub fn analyze(
     options: &Options,
     progress: &Progress<'_>,
 ) -> Result<Report, EngineError> {
-    Ok(report(intake, options, Extent::Findings, progress)?.0)
+    Ok(Analysis::from(options.clone()).with_progress(progress).outcome(intake)?.report)
 }
 
 /// Judges a recording, and collects in the same pass the figures that a page shows: the curves of findings, why
@@ -123,7 +131,11 @@ pub fn analyze_with_figures(
     options: &Options,
     progress: &Progress<'_>,
 ) -> Result<Report, EngineError> {
-    Ok(report(intake, options, Extent::Figures, progress)?.0)
+    Ok(Analysis::from(options.clone())
+        .with_progress(progress)
+        .with_figures()
+        .outcome(intake)?
+        .report)
 }
 
 /// Judges a recording, and returns a report whose tables have every row, without series.
@@ -132,7 +144,11 @@ pub fn analyze_with_all_rows(
     options: &Options,
     progress: &Progress<'_>,
 ) -> Result<Report, EngineError> {
-    Ok(report(intake, options, Extent::AllRows, progress)?.0)
+    Ok(Analysis::from(options.clone())
+        .with_progress(progress)
+        .with_all_rows()
+        .outcome(intake)?
+        .report)
 }
 
 /// Judges the systems of a recording one after the other. `each` gets the report of each as soon as it
@@ -144,7 +160,7 @@ pub fn each_system(
     progress: &Progress<'_>,
     each: &mut dyn FnMut(SystemReport, Vec<Problem>) -> ControlFlow<()>,
 ) -> Result<Vec<Problem>, EngineError> {
-    each_judged(intake, options, Extent::Findings, progress, &mut |judged| {
+    each_judged(intake, options, Request::default(), progress, &mut |judged| {
         each(judged.report, judged.problems)
     })
 }
@@ -155,8 +171,7 @@ pub fn verdicts(
     options: Options,
 ) -> Result<(Report, Vec<VerdictRow>), EngineError> {
     let options = Options { keep_verdicts: true, ..options };
-    let (report, mut verdicts) =
-        report(intake, &options, Extent::Findings, &|_, _| ControlFlow::Continue(()))?;
+    let Outcome { report, mut verdicts, .. } = Analysis::from(options).outcome(intake)?;
     verdicts.order();
     Ok((report, verdicts))
 }
@@ -205,7 +220,7 @@ pub(crate) fn pool(threads: Option<usize>) -> Result<ThreadPool, EngineError> {
 fn each_judged(
     intake: &Intake,
     options: &Options,
-    extent: Extent,
+    request: Request,
     progress: &Progress<'_>,
     each: &mut dyn FnMut(Judged) -> ControlFlow<()>,
 ) -> Result<Vec<Problem>, EngineError> {
@@ -218,7 +233,7 @@ fn each_judged(
     let job = judge::Job {
         intake,
         options,
-        extent,
+        request,
         checks: &checks,
         pool: &pool,
         progress,
@@ -227,7 +242,7 @@ fn each_judged(
     };
     let mut done = 0;
     for system in &systems {
-        if each(job.judge(system, &mut done)?).is_break() {
+        if each(job.judge(system, system.epochs.len(), &mut done)?).is_break() {
             return Err(EngineError::Stopped);
         }
     }
@@ -245,21 +260,32 @@ fn each_judged(
     Ok(of_inputs.chain(of_groups).collect())
 }
 
-fn report(
+/// A report, and what was requested beside it.
+#[doc(hidden)]
+pub struct Outcome {
+    pub report: Report,
+    /// What changed between epochs, by the label of the system.
+    pub changes: BTreeMap<String, Vec<DatedChange>>,
+    verdicts: Vec<VerdictRow>,
+}
+
+pub(crate) fn run(
     intake: &Intake,
     options: &Options,
-    extent: Extent,
+    request: Request,
     progress: &Progress<'_>,
-) -> Result<(Report, Vec<VerdictRow>), EngineError> {
+) -> Result<Outcome, EngineError> {
     let (mut reports, mut of_systems, mut verdicts) = (Vec::new(), Vec::new(), Vec::new());
-    let mut problems = each_judged(intake, options, extent, progress, &mut |judged| {
+    let mut changes = BTreeMap::new();
+    let mut problems = each_judged(intake, options, request, progress, &mut |judged| {
+        changes.insert(judged.report.system.clone(), judged.changes);
         reports.push(judged.report);
         of_systems.extend(judged.problems);
         verdicts.extend(judged.verdicts);
         ControlFlow::Continue(())
     })?;
     // Systems with only logs come after the others.
-    if reports.last().is_some_and(SystemReport::has_only_logs) {
+    if reports.last().is_some_and(SystemReport::lacks_state) {
         reports.order_by(|a, b| a.system.cmp(&b.system));
     }
     problems.append(&mut of_systems);
@@ -267,7 +293,7 @@ fn report(
     problems.order();
     problems.dedup();
     let report = report_of(options, reports, problems, inputs(intake));
-    Ok((report, verdicts))
+    Ok(Outcome { report, changes, verdicts })
 }
 
 fn report_of(

@@ -18,6 +18,7 @@ use super::figures::{Sample, Sampler};
 use super::options::Extent;
 use super::overview::Joins;
 use super::roll::Replies;
+use crate::changes::State;
 use crate::check::{Check, Opaque, Scan};
 use crate::settings::{CheckSettings, Settings};
 use crate::verdict::{EpochContext, Judgement, Judging};
@@ -34,6 +35,8 @@ pub(super) struct Observed {
     pub(super) joins: Joins,
     /// What the figures show of it, if they show anything.
     pub(super) sample: Option<Sample>,
+    /// What is compared with the next epoch.
+    pub(super) state: Option<State>,
     /// How the requests went.
     pub(super) requests: Requests,
     /// The gaps that no server is to blame for.
@@ -112,6 +115,7 @@ pub(super) fn observe(
     let view = View::new(&epoch, all, &joins);
     let observed = Observed {
         sample: sampler.and_then(|sampler| sampler.sample(context.epoch, index, &view)),
+        state: sampler.and_then(|sampler| sampler.state(index, &epoch, &view)),
         outputs,
         bounds: index.bounds().map(|both| both.each_ref().map(of_bound)),
         joins: of_most,

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::order::Order as _;
-use nats_hindsight_model::platform::Joined;
 
 use crate::check::Check;
 use crate::settings::Settings;
@@ -14,13 +13,21 @@ use crate::{inventory, registry};
 pub(super) type Checks = Arc<[&'static Check]>;
 
 /// How much a report holds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Extent {
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Extent {
+    #[default]
     Findings,
     /// Also the figures, which cost time and memory in every epoch.
     Figures,
     /// Tables with every row, and no series.
     AllRows,
+}
+
+/// What a run returns besides the findings.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Request {
+    pub(crate) extent: Extent,
+    pub(crate) lists_changes: bool,
 }
 
 /// What is to be judged, and how.
@@ -70,13 +77,6 @@ impl Options {
     /// The checks that judge Kubernetes workloads, in the same order.
     pub(super) fn selected_for_platform(&self) -> Vec<&'static Check> {
         self.enabled().into_iter().filter(|check| check.platform_rule().is_some()).collect()
-    }
-
-    /// The same options for a system with these workloads.
-    pub(super) fn with_platform(&self, joined: Joined) -> Self {
-        let mut options = self.clone();
-        options.settings.inventory.platform = Some(Arc::new(joined));
-        options
     }
 
     fn enabled(&self) -> Vec<&'static Check> {

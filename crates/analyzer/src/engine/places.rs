@@ -4,31 +4,28 @@ use std::collections::BTreeMap;
 
 use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_model::intake::{EpochIndex, UNKNOWN_TIME};
-use nats_hindsight_verdict::platform::KUBERNETES;
 use serde_json::Value;
 
-use super::logs::LOG;
-use crate::report::{Evidence, SystemReport};
+use super::episode::Episode;
+use crate::report::Evidence;
 
 /// No age in a text is longer. Servers write the year 1 for "never", which stays.
 const LONGEST_AGE: SignedDuration = SignedDuration::from_hours(100 * 365 * 24);
 
 /// `epochs` are those of the report, in its order.
-pub(super) fn complete(report: &mut SystemReport, epochs: &[&EpochIndex]) {
+pub(super) fn complete(episodes: &mut [Episode], epochs: &[&EpochIndex]) {
     if !epochs.iter().any(|epoch| epoch.is_saved()) {
         return;
     }
     let is_time_unknown = |epoch: usize| epochs.get(epoch).is_some_and(|it| it.is_time_unknown());
     let mut by_epoch: BTreeMap<usize, Vec<&mut Evidence>> = BTreeMap::new();
-    for finding in &mut report.findings {
-        if is_time_unknown(finding.last_seen.epoch) {
-            forget_times(&mut finding.details);
+    for episode in episodes {
+        if is_time_unknown(episode.span.last_seen.epoch) {
+            forget_times(&mut episode.details);
         }
-        finding
-            .evidence
-            .iter_mut()
-            .filter(|fact| ![LOG, KUBERNETES].contains(&fact.endpoint.as_str()))
-            .for_each(|fact| by_epoch.entry(fact.epoch).or_default().push(fact));
+        for fact in &mut episode.evidence {
+            by_epoch.entry(fact.epoch).or_default().push(fact);
+        }
     }
     for (epoch, facts) in by_epoch {
         let Some(locator) = epochs.get(epoch).and_then(|index| index.locator()) else { continue };

@@ -4,10 +4,12 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 
+use super::episode::Episode;
 use super::options::Options;
-use crate::report::{EpochRow, Finding, rfc3339, runs};
+use crate::report::{EpochRow, rfc3339, runs};
 
 /// The part of a timeline that `--from`, `--to` or `--at` ask for.
+#[derive(Default)]
 pub(super) struct Range {
     from: Option<String>,
     to: Option<String>,
@@ -44,6 +46,10 @@ impl Range {
         Self { from, to, epochs }
     }
 
+    pub(super) fn last_epoch(&self) -> Option<usize> {
+        self.epochs.last().copied()
+    }
+
     fn has_epoch(&self, epoch: usize) -> bool {
         self.epochs.binary_search(&epoch).is_ok()
     }
@@ -54,11 +60,11 @@ impl Range {
     }
 
     /// Whether a finding touches the range. One that began before `--from` and lasts is reported.
-    pub(super) fn touches(&self, finding: &Finding) -> bool {
-        let begins = self.to.as_ref().is_none_or(|to| finding.opened.moment.when() <= to.as_str());
-        let end = finding.closed.as_ref().map(|closed| closed.moment.when());
+    pub(super) fn touches(&self, Episode { span, claim, .. }: &Episode) -> bool {
+        let begins = self.to.as_ref().is_none_or(|to| span.opened.moment.when() <= to.as_str());
+        let end = span.closed.as_ref().map(|closed| closed.moment.when());
         // An event in a log is over with its last line, even if the log ends there.
-        let end = end.or(finding.last_seen.at.as_deref().filter(|_| finding.momentary));
+        let end = end.or(span.last_seen.at.as_deref().filter(|_| claim.is_event()));
         let lasts = match (&self.from, end) {
             (Some(from), Some(end)) => end >= from.as_str(),
             _ => true,

@@ -1,89 +1,125 @@
 //! Makes the report of one system from everything that the checks said.
 
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use nats_hindsight_model::intake::EpochIndex;
 use nats_hindsight_model::logs::SystemLogs;
 use nats_hindsight_model::order::Order as _;
-use rayon::ThreadPool;
+use nats_hindsight_model::platform::Joined;
 
+use super::conclude::{Context, Source, conclude};
 use super::display::{show_name, show_names};
-use super::findings::{Epochs, findings, why_it_matters};
+use super::epochs::Epochs;
 use super::fold::Fold;
 use super::intervals::Intervals;
-use super::logs::Witness;
-use super::options::Extent;
+use super::logs::Logs;
 use super::overview::{self, Caveat, Passed, Unread};
-use super::platform;
+use super::places;
+use super::platform::Objects;
 use super::range::Range;
 use super::unknowns::MAX_SUBJECTS;
 use crate::report::{
-    CoverageRow, EpochRow, Exception, Finding, Headline, Overview, Severity, Story, Subject,
-    SystemReport, Unseen,
+    CheckTotals, CoverageRow, EpochRow, Exception, Severity, SourceCoverage, Subject, SystemReport,
+    Unseen,
 };
 use crate::verdict::UNKNOWN;
 
+/// All evidence about one system.
+pub(super) struct SystemEvidence<'a> {
+    pub(super) label: &'a str,
+    /// Its epochs, or what stands for them if none was recorded.
+    pub(super) rows: Vec<EpochRow>,
+    pub(super) recorded: Vec<&'a EpochIndex>,
+    pub(super) logs: Option<&'a SystemLogs>,
+    pub(super) workloads: Option<&'a Joined>,
+    pub(super) unread: &'a Unread,
+}
+
 impl Fold<'_> {
-    pub(super) fn into_report(
-        mut self,
-        system: String,
-        epochs: Vec<EpochRow>,
+    pub(super) fn report(
+        &self,
+        evidence: &SystemEvidence<'_>,
         coverage: Vec<CoverageRow>,
-        (unread, logs): (&Unread, Option<&SystemLogs>),
-        pool: &ThreadPool,
     ) -> SystemReport {
-        for (totals, intervals) in self.totals.iter_mut().zip(&self.intervals) {
-            totals.subjects = intervals.iter().count();
+        let epochs = &evidence.rows;
+        let range = Range::of(self.options, epochs);
+        let end = epochs.last().map_or("", |epoch| &epoch.time);
+        let context = Context {
+            options: self.options,
+            extent: self.extent,
+            range: &range,
+            names: &self.names,
+            end,
+        };
+        let uuid = |at: usize| epochs.get(at).map(|row| row.uuid.as_str());
+        let mut episodes = self.episodes(&Epochs { count: epochs.len(), uuid: &uuid });
+        places::complete(&mut episodes, &evidence.recorded);
+        let mut sources: Vec<Box<dyn Source>> = Vec::new();
+        if let Some(logs) = evidence.logs {
+            sources.push(Box::new(Logs::new(logs, epochs, self)));
         }
-        let range = Range::of(self.options, &epochs);
-        let covered = range.runs(&(0..epochs.len()).collect());
-        let is_whole = covered == [[0, epochs.len().saturating_sub(1)]];
-        let assets = self.judged_without_servers(epochs.len().saturating_sub(1));
-        let passed = self.passed(covered.last().map_or(0, |[_, last]| *last));
-        let witness = logs.map(|logs| Witness::of(logs, &epochs, &self));
+        if let Some(workloads) = evidence.workloads {
+            sources.push(Box::new(Objects::new(workloads, epochs, self.options)));
+        }
+        let conclusion = conclude(episodes, &mut sources, &context);
+
         let mut report = SystemReport {
-            system,
-            range: (!is_whole && !epochs.is_empty()).then(|| covered.clone()),
-            findings: self.findings(&epochs, &range),
+            findings: conclusion.findings,
+            coverage,
+            ..self.describe(evidence, &range)
+        };
+        report.exceptions.extend(conclusion.exceptions);
+        report.exceptions.order();
+        report.exceptions.dedup();
+        self.figures.complete(&mut report, (&self.presences, &self.names), self.extent);
+        for source in &sources {
+            source.describe(&mut report, &context);
+        }
+        report.checks.order_by_key(|totals| totals.code);
+        show_names(&mut report, &self.names);
+        let last = range.last_epoch();
+        let caveat =
+            last.map(|last| Caveat::of(&report, &self.presences, last)).unwrap_or_default();
+        let assets = self.judged_without_servers(epochs.len().saturating_sub(1));
+        overview::complete(
+            &mut report,
+            &caveat.with(evidence.unread, assets),
+            &self.passed(last.unwrap_or(0)),
+        );
+        report
+    }
+
+    /// What the epochs cover, and what could not be judged in them.
+    fn describe(&self, evidence: &SystemEvidence<'_>, range: &Range) -> SystemReport {
+        let (epochs, recorded) = (evidence.rows.len(), evidence.recorded.len());
+        let covered = range.runs(&(0..epochs).collect());
+        let is_whole = epochs == 0 || covered == [[0, epochs - 1]];
+        let totals = self.totals.iter().zip(&self.intervals);
+        SystemReport {
+            system: evidence.label.to_owned(),
+            sources: (recorded > 0)
+                .then(|| SourceCoverage::of_epochs(recorded))
+                .into_iter()
+                .collect(),
+            epochs: evidence.rows.clone(),
             unproven: self.suspicions.report(
                 &self.checks,
                 |epoch| covered.iter().any(|[from, to]| (*from..=*to).contains(&epoch)),
                 |subject| show_name(subject, &self.names),
             ),
-            unknowns: self.unknowns.by_check(&self.checks, &self.numbers, &range),
-            blind: self.unknowns.by_cause(&self.checks, &self.numbers, &range),
-            exceptions: self.exceptions(&range),
-            unseen: self.unseen(&range),
-            checks: self.totals,
+            range: (!is_whole).then_some(covered),
+            unknowns: self.unknowns.by_check(&self.checks, &self.numbers, range),
+            blind: self.unknowns.by_cause(&self.checks, &self.numbers, range),
+            exceptions: self.exceptions(range),
+            unseen: self.unseen(range),
+            checks: totals
+                .map(|(totals, of)| CheckTotals { subjects: of.iter().count(), ..*totals })
+                .collect(),
             servers: self.histories.servers(),
             services: self.histories.services(&self.names),
-            pauses: std::mem::take(&mut self.pauses),
-            headline: Headline::default(),
-            story: Story::default(),
-            events: Vec::new(),
-            coverage,
-            epochs,
-            logs: Vec::new(),
-            unknown_lines: Vec::new(),
-            clock: None,
-            platform: None,
-            overview: Overview::default(),
-            topology: None,
-            tables: None,
-        };
-        self.figures.complete(&mut report, (&self.presences, &self.names), self.extent);
-        if let Some(witness) = witness {
-            witness.add_to(&mut report, self.options, (&range, self.extent == Extent::Figures));
+            pauses: self.pauses.clone(),
+            ..SystemReport::default()
         }
-        let extent = (&range, self.extent == Extent::Figures);
-        platform::add_to(&mut report, self.options, &self.names, extent);
-        // Freeing these takes a while.
-        let rest = (self.numbers, self.intervals, self.unknowns, self.figures);
-        pool.spawn(move || drop(rest));
-        show_names(&mut report, &self.names);
-        let caveat = covered.last().map(|[_, last]| Caveat::of(&report, &self.presences, *last));
-        overview::complete(&mut report, &caveat.unwrap_or_default().with(unread, assets), &passed);
-        report
     }
 
     /// The streams and consumers that an epoch without any server could judge.
@@ -103,7 +139,7 @@ impl Fold<'_> {
     fn passed(&self, epoch: usize) -> Passed {
         let checks = self.intervals.iter().zip(&*self.checks).zip(&self.totals);
         let advising = checks.filter(|((_, check), totals)| {
-            totals.finding > 0 && overview::advises(check.code, Severity::Info)
+            totals.finding > 0 && check.profile().role.advises(Severity::Info)
         });
         let is_ok = |_, of: &Intervals| of.verdict_in(epoch) == Some("ok");
         advising
@@ -114,30 +150,8 @@ impl Fold<'_> {
             .collect()
     }
 
-    fn findings(&mut self, epochs: &[EpochRow], range: &Range) -> Vec<Finding> {
-        let uuid = |at: usize| epochs.get(at).map(|row| row.uuid.as_str());
-        let epochs = Epochs { count: epochs.len(), uuid: &uuid };
-        let mut all: Vec<Finding> = Vec::new();
-        for (at, (intervals, check)) in self.intervals.iter_mut().zip(&*self.checks).enumerate() {
-            for number in intervals.with_findings(&Intervals::has_any) {
-                let subject = self.numbers.subject(number);
-                let mut findings = findings(intervals.remove(number), check, subject, &epochs);
-                findings.retain(|finding| range.touches(finding));
-                for finding in findings.iter_mut().filter(|_| self.extent == Extent::Figures) {
-                    finding.why = why_it_matters(check.page);
-                    finding.measure =
-                        self.measures.of((at, number), finding, (epochs.count, &self.pauses));
-                }
-                all.extend(findings);
-            }
-        }
-        all.order_by(|a, b| order(a).cmp(&order(b)));
-        all
-    }
-
     fn exceptions(&self, range: &Range) -> Vec<Exception> {
-        let mut all: Vec<Exception> = self
-            .exceptions
+        self.exceptions
             .iter()
             .map(|((check, (kind, subject, reason)), epochs)| Exception {
                 kind,
@@ -147,9 +161,7 @@ impl Fold<'_> {
                 epochs: range.runs(epochs),
             })
             .filter(|exception| !exception.epochs.is_empty())
-            .collect();
-        all.order();
-        all
+            .collect()
     }
 
     fn unseen(&self, range: &Range) -> Vec<Unseen> {
@@ -165,15 +177,4 @@ impl Fold<'_> {
             .filter(|unseen| !unseen.epochs.is_empty())
             .collect()
     }
-}
-
-/// Worst first; among equals open before closed, newer before older, then by code and subject.
-pub(super) fn order(finding: &Finding) -> impl Ord + '_ {
-    (
-        Reverse(finding.worst_severity),
-        finding.closed.is_some(),
-        Reverse((finding.opened.moment.epoch, &finding.opened.moment.at)),
-        finding.code,
-        &finding.subject,
-    )
 }

@@ -7,17 +7,18 @@ use std::sync::Arc;
 use nats_hindsight_model::clocks::Clocks;
 use nats_hindsight_model::clusters::ClusterTracker;
 use nats_hindsight_model::intake;
-use nats_hindsight_model::logs::SystemLogs;
-use rayon::ThreadPool;
+use nats_hindsight_model::platform::Joined;
 use rayon::prelude::*;
 
 use super::coverage::Coverage;
 use super::fold::{Fold, VerdictRow};
+use super::moment::Verdicts;
 use super::observe::{CheckOutput, EpochSummary, Observed};
-use super::options::{Checks, Extent, Options};
-use super::overview::Unread;
+use super::options::{Checks, Extent, Options, Request};
+use super::report::SystemEvidence;
 use super::roll::RollCall;
 use super::rounding;
+use crate::changes::{DatedChange, Tracker};
 use crate::check::{Check, Opaque, Scan};
 use crate::pace::Pace;
 use crate::report::{EpochRow, Problem, SystemReport, rfc3339};
@@ -30,6 +31,9 @@ pub(super) struct Judged {
     pub(super) problems: Vec<Problem>,
     /// Every single verdict, if the options ask for them.
     pub(super) verdicts: Vec<VerdictRow>,
+    pub(super) last_verdicts: Verdicts,
+    /// Everything that changed, if that was requested.
+    pub(super) changes: Vec<DatedChange>,
 }
 
 /// The timeline of one system, up to the last epoch that was judged.
@@ -41,6 +45,10 @@ pub(super) struct Timeline<'a> {
     tracks: Vec<Track>,
     pub(super) fold: Fold<'a>,
     coverage: Coverage,
+    tracker: Tracker,
+    /// `None` unless all changes are listed.
+    changes: Option<Vec<DatedChange>>,
+    pub(super) workloads: Option<&'a Joined>,
     pub(super) problems: Vec<Problem>,
 }
 
@@ -96,7 +104,7 @@ impl<'a> Timeline<'a> {
         label: String,
         checks: &Checks,
         options: &'a Options,
-        extent: Extent,
+        request: Request,
         tracks: Vec<Track>,
     ) -> Self {
         Self {
@@ -104,7 +112,10 @@ impl<'a> Timeline<'a> {
             checks: Arc::clone(checks),
             label,
             tracks,
-            fold: Fold::new(checks, options, extent),
+            fold: Fold::new(checks, options, request.extent),
+            tracker: Tracker::default(),
+            changes: request.lists_changes.then(Vec::new),
+            workloads: None,
             coverage: Coverage::default(),
             problems: Vec::new(),
         }
@@ -131,8 +142,18 @@ impl<'a> Timeline<'a> {
 
     /// Lets all checks judge the next epoch.
     pub(super) fn judge(&mut self, observed: Observed, track: usize) -> EpochRow {
-        let Observed { epoch, outputs, bounds, joins, sample, requests, gaps, replies, problems } =
-            observed;
+        let Observed {
+            epoch,
+            outputs,
+            bounds,
+            joins,
+            sample,
+            state,
+            requests,
+            gaps,
+            replies,
+            problems,
+        } = observed;
         let context = epoch.context;
         self.add_problems(&problems, &epoch);
         self.coverage.add(context.epoch, &requests);
@@ -149,6 +170,12 @@ impl<'a> Timeline<'a> {
         let roll = RollCall::of(replies, servers, context.time);
         let extent = self.fold.extent;
         self.fold.figures.add(sample, clusters.as_deref(), &context, extent);
+        if let Some(state) = state {
+            let changes = self.tracker.add(track, state);
+            if let Some(all) = &mut self.changes {
+                all.extend(changes);
+            }
+        }
         // Checks do not depend on each other, so they judge in parallel.
         let mut judgements: Vec<Option<Judgement>> = outputs
             .into_par_iter()
@@ -157,8 +184,9 @@ impl<'a> Timeline<'a> {
             .with_max_len(1)
             .map(|((output, state), check)| {
                 let state = state.as_mut().filter(|_| in_order);
-                let mut judgement =
-                    judgement(check, (self.options, extent), output, state, context)?;
+                let settings = CheckSettings::new(check, &self.options.settings)
+                    .with_workloads(self.workloads);
+                let mut judgement = judgement(settings, extent, output, state, context)?;
                 gaps.correct(&mut judgement, check.endpoints(), check.required);
                 Some(judgement)
             })
@@ -208,8 +236,9 @@ impl<'a> Timeline<'a> {
         for (at, outputs) in least.into_iter().zip(most).enumerate() {
             let mut judge = |bound: usize, output| {
                 judgement(
-                    checks[at],
-                    (options, Extent::Findings),
+                    CheckSettings::new(checks[at], &options.settings)
+                        .with_workloads(self.workloads),
+                    Extent::Findings,
                     output,
                     states[bound][at].as_mut(),
                     context,
@@ -246,35 +275,35 @@ impl<'a> Timeline<'a> {
     }
 
     /// The report on these epochs, which are all that were judged.
-    pub(super) fn finish(
-        mut self,
-        epochs: Vec<EpochRow>,
-        (unread, logs): (&Unread, Option<&SystemLogs>),
-        pool: &ThreadPool,
-    ) -> Judged {
+    pub(super) fn finish(mut self, evidence: &SystemEvidence<'_>) -> Judged {
         let mut verdicts = self.fold.take_log();
         for row in &mut verdicts {
             row.system.clone_from(&self.label);
         }
-        let report =
-            self.fold.into_report(self.label, epochs, self.coverage.rows(), (unread, logs), pool);
-        Judged { report, problems: self.problems, verdicts }
+        let report = self.fold.report(evidence, self.coverage.rows());
+        let Fold { checks, numbers, intervals, .. } = self.fold;
+        Judged {
+            report,
+            problems: self.problems,
+            verdicts,
+            last_verdicts: Verdicts { checks, numbers, intervals },
+            changes: self.changes.unwrap_or_default(),
+        }
     }
 }
 
 /// Makes a judgement from the output of a check. There is none if the check failed, or if it
 /// follows the sequence and has no state to compare with.
 fn judgement(
-    check: &'static Check,
-    (options, extent): (&Options, Extent),
+    settings: CheckSettings<'_>,
+    extent: Extent,
     output: CheckOutput,
     state: Option<&mut Opaque>,
     context: EpochContext,
 ) -> Option<Judgement> {
-    match (&check.scan, output) {
+    match (&settings.check().scan, output) {
         (_, CheckOutput::Verdicts(judgement)) => Some(judgement),
         (Scan::Follow(follow), CheckOutput::Facts(facts)) => {
-            let settings = CheckSettings::new(check, &options.settings);
             let state: &mut (dyn Any + Send) = &mut **state?;
             let mut judging = Judging::new(settings, context).measuring(extent == Extent::Figures);
             let judged = catch_unwind(AssertUnwindSafe(|| {

@@ -5,7 +5,7 @@
 
 use std::sync::{LazyLock, PoisonError, RwLock};
 
-use nats_hindsight_checks::own::{Declaration, Mistake};
+use nats_hindsight_checks::own::{Classification, Declaration, Mistake};
 
 use super::Rules;
 
@@ -21,5 +21,11 @@ pub(super) fn rules() -> Rules {
 /// # Errors
 /// The first mistake in it.
 pub fn declare(declared: &Declaration) -> Result<(), Mistake> {
-    RULES.write().unwrap_or_else(PoisonError::into_inner).declare(declared).map(|_| ())
+    declare_as(declared, &Classification::default())
+}
+
+/// The same with the role and the class of trouble that its file declares.
+#[doc(hidden)]
+pub fn declare_as(declared: &Declaration, class: &Classification) -> Result<(), Mistake> {
+    RULES.write().unwrap_or_else(PoisonError::into_inner).declare_as(declared, class).map(|_| ())
 }

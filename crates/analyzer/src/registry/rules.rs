@@ -1,7 +1,7 @@
 //! A set of rules: the built-in checks, and those that files declare.
 
 use nats_hindsight_checks::FAMILIES;
-use nats_hindsight_checks::own::{self, Declaration, Mistake};
+use nats_hindsight_checks::own::{self, Classification, Declaration, Mistake};
 use nats_hindsight_snapshot::hex;
 use nats_hindsight_verdict::suggest::nearest;
 use sha2::{Digest, Sha256};
@@ -57,7 +57,17 @@ impl Rules {
     /// # Errors
     /// The first mistake in the declaration. Its code and slug must be new to this set.
     pub fn declare(&mut self, declared: &Declaration) -> Result<&'static Check, Mistake> {
-        let check = own::check(declared, &|name| self.find(name).ok())?;
+        self.declare_as(declared, &Classification::default())
+    }
+
+    /// The same with the role and the class of trouble that its file declares.
+    #[doc(hidden)]
+    pub fn declare_as(
+        &mut self,
+        declared: &Declaration,
+        class: &Classification,
+    ) -> Result<&'static Check, Mistake> {
+        let check = own::check(declared, class, &|name| self.find(name).ok())?;
         self.insert(check);
         Ok(check)
     }
@@ -125,6 +135,7 @@ impl Rules {
                 check.thresholds,
                 check.page
             ));
+            hash.update(format!("{:?}\n", check.profile()));
             // If there is only one kind, its requirements are already in the digest.
             for kind in check.kinds().iter().filter(|kind| kind.subject != check.subject) {
                 hash.update(format!("{}|{:?}\n", kind.subject, kind.required));

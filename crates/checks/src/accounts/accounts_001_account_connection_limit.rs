@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::{AccountDetail, ClosedConnection, Closed
 use nats_hindsight_model::rows::{Column, Declared, Row};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, Level, ON_ACCOUNTS, Open, Outcome, RowCheck, Seen, scan};
 use crate::logged;
 use crate::report::Severity;
@@ -20,7 +21,10 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE, &RECENT],
-    scan: scan::<AccountConnectionLimit>().and_logs(logged::clients::account_full),
+    scan: scan::<AccountConnectionLimit>()
+        .and_logs(logged::clients::account_full)
+        .finds(Trouble::ConnectionLimit)
+        .marks("max_connections"),
     page: include_str!("accounts_001_account_connection_limit.md"),
     ..ON_ACCOUNTS
 };

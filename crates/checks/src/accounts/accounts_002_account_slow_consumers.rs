@@ -9,6 +9,7 @@ use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::{self, Relation};
 use crate::kit::{
     Bad, Events, Frequency, Judged, ON_ACCOUNTS, Outcome, PER_HOUR, RowCheck, Seen, Trouble,
     TroubleCounter, WINDOW, Window, scan,
@@ -27,7 +28,9 @@ pub(super) static CHECK: Check = Check {
     category: "Performance",
     required: &[&[Endpoint::ACCOUNT_STATZ]],
     thresholds: &[&NEW, &WINDOW, &PER_HOUR],
-    scan: scan::<AccountSlowConsumers>().and_logs(logged::clients::slow_in_account),
+    scan: scan::<AccountSlowConsumers>()
+        .and_logs(logged::clients::slow_in_account)
+        .finds(internal::Trouble::SlowConsumer),
     page: include_str!("accounts_002_account_slow_consumers.md"),
     ..ON_ACCOUNTS
 };
@@ -117,7 +120,7 @@ fn bad(trouble: Trouble, servers: &[(&SmolStr, Option<&Subject>, Trouble)]) -> B
         .together("slow consumers")
         .detail(Phrase::from("on ").names(&names))
         .contributors("Servers with the most slow consumers", parts)
-        .explained_by_any("SERVER_004", servers.iter().filter_map(|(_, seat, _)| seat.cloned()));
+        .related(Relation::RunsOn, servers.iter().filter_map(|(_, seat, _)| seat.cloned()));
     let summary = format!(
         "servers counted {counted} in the account{since}; a slow consumer is disconnected and loses \
          its pending messages"

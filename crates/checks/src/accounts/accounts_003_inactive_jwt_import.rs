@@ -12,6 +12,7 @@ use smol_str::SmolStr;
 
 use super::sharing::Shared;
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, Judged, ON_ACCOUNTS, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -22,7 +23,7 @@ pub(super) static CHECK: Check = Check {
     title: "an import in an account JWT is not active",
     severity: Severity::Critical,
     category: "Consistency",
-    scan: scan::<InactiveJwtImport>(),
+    scan: scan::<InactiveJwtImport>().finds(Trouble::AccountBroken),
     page: include_str!("accounts_003_inactive_jwt_import.md"),
     ..ON_ACCOUNTS
 };
@@ -104,7 +105,7 @@ fn bad(account: &Seen<'_, AccountDetail>, inactive: &Inactive) -> Option<Bad> {
     };
     // `HINT_014` tells that tokens have expired.
     let expired = inactive.values().all(|(cause, _)| *cause == Cause::TokenExpired);
-    let explained = expired.then(|| ("HINT_014", Subject::clone(account.subject())));
+    let explained = expired.then(|| Subject::clone(account.subject()));
     let summary = format!(
         "the import of {} from account {exporter} is not active: {}",
         first.subject,
@@ -113,7 +114,7 @@ fn bad(account: &Seen<'_, AccountDetail>, inactive: &Inactive) -> Option<Bad> {
     let bad = Bad::new(Severity::Critical, claim, summary)
         .kind(cause.word())
         .columns(Vec::new())
-        .explained_by(explained);
+        .related(Relation::Implicated, explained);
     Some(bad.detail("imports", inactive.iter().map(row).collect::<Vec<Value>>()))
 }
 

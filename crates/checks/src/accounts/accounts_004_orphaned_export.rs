@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use super::sharing::{Shared, imports};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Hidden, Judged, ON_ACCOUNTS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -22,7 +23,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&LOADED_FOR],
-    scan: scan::<OrphanedExport>(),
+    scan: scan::<OrphanedExport>().finds(Trouble::Waste).role(Role::Advice),
     page: include_str!("accounts_004_orphaned_export.md"),
     ..ON_ACCOUNTS
 };

@@ -19,6 +19,7 @@ use smol_str::{SmolStr, format_smolstr};
 
 use super::sharing::{Shared, overlaps, with_wildcards};
 use crate::check::{Check, Follow, Scan};
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, ClientLists, Hidden, Outcome, account_details, account_names, report};
 use crate::report::Severity;
 use crate::subjects;
@@ -43,7 +44,7 @@ pub(super) static CHECK: Check = Check {
         Endpoint::JSZ,
     ],
     thresholds: &[],
-    scan: Scan::follow::<NoSubscriptionInterest>(),
+    scan: Scan::follow::<NoSubscriptionInterest>().finds(Trouble::Waste).role(Role::Advice),
     page: include_str!("accounts_005_no_subscription_interest.md"),
 };
 

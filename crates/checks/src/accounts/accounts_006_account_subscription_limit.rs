@@ -19,6 +19,7 @@ use serde_json::{Value, json};
 use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
+use crate::internal::Trouble;
 use crate::kit::{
     AccountClients, Bad, Client, ClientLists, Hidden, Judged, Level, Open, Outcome,
     account_details, account_names, client_named, report,
@@ -40,7 +41,10 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::ACCOUNTZ_DETAIL], &[Endpoint::CONNZ]],
     enriching: SERVER_ENDPOINTS,
     thresholds: &[&SHARE],
-    scan: Scan::follow::<AccountSubscriptionLimit>().and_logs(logged::clients::subscriptions_full),
+    scan: Scan::follow::<AccountSubscriptionLimit>()
+        .and_logs(logged::clients::subscriptions_full)
+        .finds(Trouble::HighCount)
+        .marks("subscriptions"),
     page: include_str!("accounts_006_account_subscription_limit.md"),
 };
 

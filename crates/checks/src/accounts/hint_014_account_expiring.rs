@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, CRITICAL_WITHIN, EXPIRING_WITHIN, Hidden, Judged, ON_ACCOUNTS, Outcome, RowCheck, Seen,
     ToldRow, URGENT_WITHIN, scan, urgency, valid_until,
@@ -27,7 +28,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&EXPIRING_WITHIN, &URGENT_WITHIN, &CRITICAL_WITHIN],
-    scan: scan::<AccountExpiring>(),
+    scan: scan::<AccountExpiring>().finds(Trouble::Expiry).marks("expires"),
     page: include_str!("hint_014_account_expiring.md"),
     ..ON_ACCOUNTS
 };

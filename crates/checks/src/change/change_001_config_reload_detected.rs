@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, ClusterCheck, Hidden, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
 use crate::logged;
 use crate::report::Severity;
@@ -20,7 +21,9 @@ pub(super) static CHECK: Check = Check {
     title: "servers reloaded their configuration",
     severity: Severity::Info,
     category: "Change",
-    scan: scan_clusters::<ConfigReloadDetected>().and_logs(logged::changes::reloads),
+    scan: scan_clusters::<ConfigReloadDetected>()
+        .and_logs(logged::changes::reloads)
+        .finds(Trouble::Reload),
     page: include_str!("change_001_config_reload_detected.md"),
     ..ON_CLUSTERS
 };

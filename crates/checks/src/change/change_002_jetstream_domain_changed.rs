@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, ClusterCheck, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
 use crate::logged;
 use crate::report::{Sentence, Severity};
@@ -18,7 +19,9 @@ pub(super) static CHECK: Check = Check {
     title: "the JetStream domain of a cluster changed",
     severity: Severity::Warning,
     category: "Change",
-    scan: scan_clusters::<JetstreamDomainChanged>().and_logs(logged::changes::domains),
+    scan: scan_clusters::<JetstreamDomainChanged>()
+        .and_logs(logged::changes::domains)
+        .finds(Trouble::DomainChange),
     page: include_str!("change_002_jetstream_domain_changed.md"),
     ..ON_CLUSTERS
 };

@@ -11,6 +11,7 @@ use serde_json::json;
 use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
+use crate::internal::Trouble;
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::subjects::{account, seat_of, silent_servers};
@@ -28,7 +29,7 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::ACCOUNTZ], &[Endpoint::VARZ]],
     enriching: SERVER_ENDPOINTS,
     thresholds: &[&LASTING],
-    scan: Scan::follow::<AccountAddedOrRemoved>(),
+    scan: Scan::follow::<AccountAddedOrRemoved>().finds(Trouble::AccountChange),
     page: include_str!("change_003_account_added_or_removed.md"),
 };
 

@@ -8,6 +8,7 @@ use nats_hindsight_model::rows::{Cell, Declared, Role, Row};
 use serde_json::{Map, Value, json};
 
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, Grouped as _, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::{Judging, Reason};
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     title: "a stream was reconfigured or recreated",
     severity: Severity::Info,
     category: "Change",
-    scan: scan::<StreamConfigurationChanged>(),
+    scan: scan::<StreamConfigurationChanged>().finds(Trouble::StreamEdit),
     page: include_str!("change_004_stream_configuration_changed.md"),
     ..ON_STREAMS
 };
@@ -96,7 +97,7 @@ impl RowCheck for StreamConfigurationChanged {
             if recreated { wording::recreated() } else { wording::changed(&changed) };
         let servers = Stream::members(seen).into_iter().filter(|_| recreated);
         let claim =
-            claim.explained_by_any("HINT_024", servers.map(|name| seen.attendance().seat(&name)));
+            claim.related(Relation::RunsOn, servers.map(|name| seen.attendance().seat(&name)));
         let values = |(column, old, new): &Change<'_>| {
             (column.name.to_lowercase(), json!([old.to_json(), new.to_json()]))
         };

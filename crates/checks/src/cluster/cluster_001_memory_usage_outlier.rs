@@ -8,10 +8,11 @@ use nats_hindsight_model::rows::tables::{Server, server};
 use serde_json::{Value, json};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Hidden, Judged, ON_SERVERS, Outcome, RowCheck, Seen, neighbours, per_cluster, scan,
 };
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 use crate::words;
@@ -23,7 +24,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&FACTOR, &FLOOR, &WARM],
-    scan: scan::<MemoryUsageOutlier>(),
+    scan: scan::<MemoryUsageOutlier>().finds(Trouble::MemoryHigh).marks("memory"),
     page: include_str!("cluster_001_memory_usage_outlier.md"),
     ..ON_SERVERS
 };
@@ -81,7 +82,6 @@ impl RowCheck for MemoryUsageOutlier {
             Claim::new(Verb::state("uses", "use", "used"), "much more memory than its peers", step)
                 .run(Command::new("nats server list --sort=mem"))
                 .detail(used.as_str())
-                .explained_by("SERVER_005", Subject::clone(server.subject()))
                 .same_as("HINT_007");
         let summary = format!("the server uses {used} on the other servers of its cluster");
         let others: Vec<Value> = neighbours(server).filter_map(|other| load(&other)).collect();

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&ASSETS, &SHARE],
-    scan: scan::<HighHaAssets>(),
+    scan: scan::<HighHaAssets>().finds(Trouble::HighCount).marks("ha_assets"),
     page: include_str!("cluster_003_high_ha_assets.md"),
     ..ON_SERVER_LOAD
 };

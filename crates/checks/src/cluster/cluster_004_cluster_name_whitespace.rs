@@ -9,6 +9,7 @@ use smol_str::SmolStr;
 
 use crate::blanks::{BEFORE_RENAMING, blank_in, has_blank, severity_of};
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, ClusterCheck, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
 use crate::report::{Sentence, Severity};
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     title: "a cluster, gateway or server name contains whitespace",
     severity: Severity::Warning,
     category: "Consistency",
-    scan: scan_clusters::<ClusterNameWhitespace>(),
+    scan: scan_clusters::<ClusterNameWhitespace>().finds(Trouble::Configuration),
     page: include_str!("cluster_004_cluster_name_whitespace.md"),
     ..ON_CLUSTERS
 };

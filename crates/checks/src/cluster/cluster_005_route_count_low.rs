@@ -20,6 +20,7 @@ use smol_str::SmolStr;
 
 use self::pools::Pool;
 use crate::check::{Check, Follow, Scan};
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, Outcome, Pair, YOUNG, all_answered, judge_clusters};
 use crate::logged;
 use crate::report::Severity;
@@ -37,7 +38,9 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::ROUTEZ, Endpoint::VARZ]],
     enriching: SERVER_ENDPOINTS,
     thresholds: &[&YOUNG],
-    scan: Scan::follow::<RouteCountLow>().and_logs(logged::links::routes),
+    scan: Scan::follow::<RouteCountLow>()
+        .and_logs(logged::links::routes)
+        .finds(Trouble::RouteMissing),
     page: include_str!("cluster_005_route_count_low.md"),
 };
 

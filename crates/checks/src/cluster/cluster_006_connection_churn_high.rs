@@ -10,6 +10,7 @@ use nats_hindsight_snapshot::wire::COLLECTOR_NAME;
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{
     Bad, ClusterCheck, Ended, Events, Frequency, Judged, ON_CLUSTERS, ON_SERVER_LOAD, Outcome,
     Seen, WINDOW, Window, cluster_of, scan_clusters,
@@ -27,7 +28,7 @@ pub(super) static CHECK: Check = Check {
     category: "Errors",
     required: ON_SERVER_LOAD.required,
     thresholds: &[&NEW, &WINDOW, &LIFETIME],
-    scan: scan_clusters::<ConnectionChurnHigh>(),
+    scan: scan_clusters::<ConnectionChurnHigh>().finds(Trouble::Churn),
     page: include_str!("cluster_006_connection_churn_high.md"),
     ..ON_CLUSTERS
 };
@@ -159,7 +160,7 @@ fn bad(servers: &[Seen<'_, Server>], events: Events, open: u64, ended: &Ended) -
         );
     let claim = servers.iter().fold(claim, |claim, server| {
         let seat = || Subject::clone(server.subject());
-        claim.explained_by("HINT_001", seat()).explained_by("SERVER_008", seat())
+        claim.related(Relation::Implicated, [seat()])
     });
     let lifetime = words::duration_ms(lifetime_ms);
     let summary = format!("clients opened {counted}, with an average lifetime of {lifetime}");

@@ -16,6 +16,7 @@ use serde_json::json;
 use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
+use crate::internal::{Relation, Trouble};
 use crate::kit::YOUNG;
 use crate::logged;
 use crate::report::{Severity, Subject};
@@ -33,7 +34,9 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::GATEWAYZ]],
     enriching: SERVER_ENDPOINTS,
     thresholds: &[&YOUNG],
-    scan: Scan::follow::<GatewayDisconnection>().and_logs(logged::links::gateways),
+    scan: Scan::follow::<GatewayDisconnection>()
+        .and_logs(logged::links::gateways)
+        .finds(Trouble::GatewayDown),
     page: include_str!("cluster_007_gateway_disconnection.md"),
 };
 
@@ -201,5 +204,5 @@ fn claim(remote: &str, behind: &[SmolStr], without: &[&SmolStr]) -> Claim {
         .run(Command::new("nats server report gateways --cluster={cluster}"))
         .detail(Phrase::from("no outbound connection from ").names(without))
         .afterwards(afterwards)
-        .explained_by_any("HINT_001", behind.iter().map(|server| seat(remote, server)))
+        .related(Relation::MissingPeer, behind.iter().map(|server| seat(remote, server)))
 }

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, ClusterCheck, Hidden, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
 use crate::report::Severity;
 use crate::server::steps::find_in_logs;
@@ -30,7 +31,7 @@ pub(super) static CHECK: Check = Check {
         Endpoint::LEAFZ,
         Endpoint::GATEWAYZ,
     ],
-    scan: scan_clusters::<GatewayConfigMismatch>(),
+    scan: scan_clusters::<GatewayConfigMismatch>().finds(Trouble::Drift),
     page: include_str!("cluster_008_gateway_config_mismatch.md"),
     ..ON_CLUSTERS
 };

@@ -5,10 +5,11 @@ use nats_hindsight_model::rows::tables::connection::{open, page};
 use nats_hindsight_model::rows::tables::{ConnectionPage, Server};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Client, Hidden, Judged, Measured, ON_CLIENTS, Outcome, RowCheck, Seen, scan,
 };
-use crate::report::{Severity, Subject, Unit};
+use crate::report::{Severity, Unit};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Suspicion, Verb, millis_between};
 
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Performance",
     thresholds: &[&RTT, &SHARE, &LEAST, &YOUNG],
-    scan: scan::<HighClientRtt>(),
+    scan: scan::<HighClientRtt>().finds(Trouble::Latency).marks_connections(Some("rtt_ns")),
     page: include_str!("conn_001_high_client_rtt.md"),
     ..ON_CLIENTS
 };
@@ -87,8 +88,7 @@ impl RowCheck for HighClientRtt {
             .run(Command::new(
                 "nats server request connections --name={server} --sort=rtt --limit=10",
             ))
-            .detail(format!("{slow} at {rtt} ms or more (threshold {percent} %)"))
-            .explained_by("SERVER_003", Subject::clone(server.subject()));
+            .detail(format!("{slow} at {rtt} ms or more (threshold {percent} %)"));
         let summary = format!(
             "{slow} clients have an RTT of {rtt} ms or more (threshold {percent} % of the clients)"
         );

@@ -8,6 +8,7 @@ use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Entries, Judged, Level, Measured, ON_CLIENTS, Outcome, Programs, RowCheck, Seen,
     client_named, scan_processes,
@@ -24,7 +25,9 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&PENDING],
-    scan: scan_processes::<ClientPendingPressure>(),
+    scan: scan_processes::<ClientPendingPressure>()
+        .finds(Trouble::ClientPending)
+        .marks_connections(Some("peak_pending")),
     page: include_str!("conn_002_client_pending_pressure.md"),
     ..ON_CLIENTS
 };

@@ -17,6 +17,7 @@ use super::probes::Probes;
 use super::reasons::{EXPIRED, Ending, Harmless, ending};
 use super::renewals::{Logins, Renewal};
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{
     Bad, Client, Events, Excess, Frequency, Hidden, Judged, Measured, ON_CLIENTS, Outcome,
     Programs, RowCheck, Seen, Window, scan_processes,
@@ -36,7 +37,11 @@ pub(super) static CHECK: Check = Check {
     category: "Errors",
     required: &[&[Endpoint::CONNZ_CLOSED]],
     thresholds: &[&LEAST, &RECENT],
-    scan: scan_processes::<ConnectionStopped>().and_logs(logged::clients::rejected),
+    scan: scan_processes::<ConnectionStopped>()
+        .and_logs(logged::clients::rejected)
+        .finds(Trouble::ClientRejected)
+        .or_by_kind(&[("denied", Trouble::PermissionDenied)])
+        .marks_connections(None),
     page: include_str!("conn_003_connection_stopped.md"),
     ..ON_CLIENTS
 };
@@ -136,12 +141,10 @@ impl RowCheck for ConnectionStopped {
 fn explained(claim: Claim, server: &Subject, first: &Found) -> Claim {
     let accounts = || first.programs.accounts().into_iter().map(subjects::account);
     match first.reason.as_str() {
-        "Read Error" | "Write Error" => claim.explained_by("HINT_001", server.clone()),
-        "Maximum Connections Exceeded" => claim.explained_by("SERVER_011", server.clone()),
-        "Maximum Account Connections Exceeded" => {
-            claim.explained_by_any("ACCOUNTS_001", accounts())
-        }
-        EXPIRED => claim.explained_by_any("HINT_014", accounts()),
+        "Read Error" | "Write Error" => claim.related(Relation::MissingPeer, [server.clone()]),
+        "Maximum Connections Exceeded" => claim.related(Relation::LimitedBy, [server.clone()]),
+        "Maximum Account Connections Exceeded" => claim.related(Relation::LimitedBy, accounts()),
+        EXPIRED => claim.related(Relation::Implicated, accounts()),
         _ => claim,
     }
 }

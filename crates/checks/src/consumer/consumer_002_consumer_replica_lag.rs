@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Consumer, ConsumerPeer, Peer, consumer}
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Judged, Lead, ON_CONSUMERS, Outcome, RowCheck, SILENT_AFTER, Seen, YOUNG, explained, scan,
 };
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Consistency",
     thresholds: &[&LAG, &SILENT_AFTER, &YOUNG],
-    scan: scan::<ConsumerReplicaLag>(),
+    scan: scan::<ConsumerReplicaLag>().finds(Trouble::ReplicaLag).marks("replicas"),
     page: include_str!("consumer_002_consumer_replica_lag.md"),
     ..ON_CONSUMERS
 };

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Consumer;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Entries, Grouped, Judged, Lead, ON_CONSUMERS, Outcome, RowCheck, SILENT_AFTER, Seen,
     lost_quorum, quorum, scan,
@@ -19,7 +20,10 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&SILENT_AFTER],
-    scan: scan::<ConsumerQuorumLost>().and_logs(logged::quorum::consumer_lost),
+    scan: scan::<ConsumerQuorumLost>()
+        .and_logs(logged::quorum::consumer_lost)
+        .finds(Trouble::NoLeader)
+        .marks("replicas"),
     page: include_str!("consumer_003_consumer_quorum_lost.md"),
     ..ON_CONSUMERS
 };

@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::tables::{
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, idle_ms, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Consistency",
     thresholds: &[&NEAR, &IN_USE],
-    scan: scan::<ConsumerMissedMessages>(),
+    scan: scan::<ConsumerMissedMessages>().finds(Trouble::MessagesMissed),
     page: include_str!("consumer_004_consumer_missed_messages.md"),
     ..ON_CONSUMERS
 };
@@ -121,16 +122,12 @@ fn missed_messages(missed: u64, seen: &Seen<'_, Consumer>) -> Bad {
         .run(Command::new("nats stream info {stream}"))
         .detail(format!("{messages} removed by stream limits before delivery"))
         .afterwards(Phrase::from("to find the cause, check for slow or stopped clients of ").subject());
-    // Where a stream keeps messages only until they are read, its limit is the fault.
-    let cause = |code| Some((code, seen.stream_subject()?));
     let summary =
         format!("the limits of the stream removed {messages} before the consumer delivered them");
     let columns = [stream::FIRST_SEQ.declared(), stream::MESSAGES.declared()];
     Bad::new(Severity::Critical, claim, summary)
         .detail("missed", missed)
         .facts(seen.stream_facts(&columns))
-        .explained_by(cause("JETSTREAM_003"))
-        .explained_by(cause("JETSTREAM_010"))
 }
 
 /// Whether somebody reads from a consumer, or did so a while ago.

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::tables::{Consumer, Stream, consumer, jetstream, 
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, idle_ms, scan};
 use crate::logged;
 use crate::report::Severity;
@@ -16,7 +17,9 @@ pub(super) static CHECK: Check = Check {
     title: "a consumer is ahead of its stream",
     severity: Severity::Critical,
     category: "Consistency",
-    scan: scan::<ConsumerAheadOfStream>().and_logs(logged::health::consumer_ahead),
+    scan: scan::<ConsumerAheadOfStream>()
+        .and_logs(logged::health::consumer_ahead)
+        .finds(Trouble::ConsumerAhead),
     page: include_str!("consumer_005_consumer_ahead_of_stream.md"),
     ..ON_CONSUMERS
 };
@@ -81,7 +84,6 @@ impl RowCheck for ConsumerAheadOfStream {
         Bad::new(Severity::Critical, claim, summary)
             .detail("ahead", place - last)
             .facts(seen.stream_facts(&columns))
-            .explained_by(seen.stream_subject().map(|stream| ("HINT_009", stream)))
             .into()
     }
 }

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Consumer, consumer};
 
 use super::limits::{Most, Number};
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::monitor::{self, Key, Watched};
 use crate::kit::{ON_CONSUMERS, scan};
 use crate::report::Severity;
@@ -15,7 +16,9 @@ pub(super) static CHECK: Check = Check {
     title: "a consumer has reached its outstanding-ack-critical threshold",
     severity: Severity::Critical,
     category: "Saturation",
-    scan: scan::<Watched<Most<ConsumerOutstandingAck>>>(),
+    scan: scan::<Watched<Most<ConsumerOutstandingAck>>>()
+        .finds(Trouble::ConsumerBacklog)
+        .marks("ack_pending"),
     page: include_str!("consumer_006_consumer_outstanding_ack.md"),
     ..ON_CONSUMERS
 };

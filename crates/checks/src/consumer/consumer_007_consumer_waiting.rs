@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Consumer, consumer};
 
 use super::limits::{Most, Number};
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::monitor::{self, Key, Watched};
 use crate::kit::{ON_CONSUMERS, scan};
 use crate::report::Severity;
@@ -15,7 +16,7 @@ pub(super) static CHECK: Check = Check {
     title: "a consumer has reached its waiting-critical threshold",
     severity: Severity::Critical,
     category: "Saturation",
-    scan: scan::<Watched<Most<ConsumerWaiting>>>(),
+    scan: scan::<Watched<Most<ConsumerWaiting>>>().finds(Trouble::HighCount).marks("waiting"),
     page: include_str!("consumer_007_consumer_waiting.md"),
     ..ON_CONSUMERS
 };

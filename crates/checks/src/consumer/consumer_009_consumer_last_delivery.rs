@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::{Consumer, consumer};
 
 use super::limits::{Event, Longest};
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::monitor::{self, Key, Watched};
 use crate::kit::{ON_CONSUMERS, scan};
 use crate::report::Severity;
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     title: "a consumer has had no delivery within its last-delivery-critical threshold",
     severity: Severity::Critical,
     category: "Health",
-    scan: scan::<Watched<Longest<ConsumerLastDelivery>>>(),
+    scan: scan::<Watched<Longest<ConsumerLastDelivery>>>().finds(Trouble::ConsumerBacklog),
     page: include_str!("consumer_009_consumer_last_delivery.md"),
     ..ON_CONSUMERS
 };

@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::{Consumer, consumer};
 
 use super::limits::{Event, Longest};
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::monitor::{self, Key, Watched};
 use crate::kit::{ON_CONSUMERS, scan};
 use crate::report::Severity;
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     title: "a consumer has had no ack within its last-ack-critical threshold",
     severity: Severity::Critical,
     category: "Health",
-    scan: scan::<Watched<Longest<ConsumerLastAck>>>(),
+    scan: scan::<Watched<Longest<ConsumerLastAck>>>().finds(Trouble::ConsumerBacklog),
     page: include_str!("consumer_010_consumer_last_ack.md"),
     ..ON_CONSUMERS
 };

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Consumer, consumer};
 
 use super::limits::{Most, Number};
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::monitor::{self, Key, Watched};
 use crate::kit::{ON_CONSUMERS, scan};
 use crate::report::Severity;
@@ -15,7 +16,9 @@ pub(super) static CHECK: Check = Check {
     title: "a consumer has reached its redelivery-critical threshold",
     severity: Severity::Critical,
     category: "Errors",
-    scan: scan::<Watched<Most<ConsumerRedelivery>>>(),
+    scan: scan::<Watched<Most<ConsumerRedelivery>>>()
+        .finds(Trouble::Redelivery)
+        .marks("redelivered"),
     page: include_str!("consumer_011_consumer_redelivery.md"),
     ..ON_CONSUMERS
 };

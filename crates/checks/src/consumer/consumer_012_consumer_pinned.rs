@@ -6,6 +6,7 @@ use smol_str::SmolStr;
 
 use super::limits::CLIENT_LOGS;
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::monitor::{self, Key, Watch, Watched};
 use crate::kit::{Bad, Judged, ON_CONSUMERS, Outcome, Seen, scan};
 use crate::report::Severity;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     title: "a consumer has no pinned client although its metadata requires one",
     severity: Severity::Critical,
     category: "Consistency",
-    scan: scan::<Watched<ConsumerPinned>>(),
+    scan: scan::<Watched<ConsumerPinned>>().finds(Trouble::NoClient),
     page: include_str!("consumer_012_consumer_pinned.md"),
     ..ON_CONSUMERS
 };

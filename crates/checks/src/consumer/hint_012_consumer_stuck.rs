@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Grouped as _, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen,
     consumer_clock, is_idle, scan, unprocessed,
@@ -24,7 +25,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&STUCK_FOR],
-    scan: scan::<ConsumerStuck>(),
+    scan: scan::<ConsumerStuck>().finds(Trouble::ConsumerStalled).marks("unprocessed"),
     page: include_str!("hint_012_consumer_stuck.md"),
     ..ON_CONSUMERS
 };

@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Hidden, Judged, Level, ON_CONSUMERS, Open, Outcome, RowCheck, Seen, consumer_clock,
     is_within_ack_wait, scan, unprocessed,
@@ -23,7 +24,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&STOPPED_FOR],
-    scan: scan::<WorkerStopped>(),
+    scan: scan::<WorkerStopped>().finds(Trouble::NoClient),
     page: include_str!("hint_025_worker_stopped.md"),
     ..ON_CONSUMERS
 };

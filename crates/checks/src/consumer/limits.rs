@@ -9,7 +9,7 @@ use nats_hindsight_model::rows::{Column, Declared, Row};
 
 use crate::kit::monitor::{Key, Watch};
 use crate::kit::{Bad, Hidden, Judged, Outcome, Seen, consumer_clock};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb, millis_between};
 use crate::words;
 use crate::words::{no_less_than, quantity};
@@ -25,8 +25,6 @@ pub(super) trait Number: 'static {
     const COLUMN: Column<Consumer, u64>;
     /// What is counted, in the singular and the plural.
     const WHAT: (&'static str, &'static str);
-    /// The checks whose finding about the same consumer explains it.
-    const CAUSES: &'static [&'static str] = &[];
     /// What to do, before and behind the name of the consumer.
     const STEP: [&'static str; 2];
 }
@@ -55,8 +53,6 @@ impl<N: Number> Watch for Most<N> {
             .run(Command::new(INFO))
             .detail(format!("{} ({set})", words::number(number)))
             .afterwards(Phrase::from(CLIENT_LOGS).subject());
-        let own = || Subject::clone(seen.subject());
-        let claim = N::CAUSES.iter().fold(claim, |claim, code| claim.explained_by(code, own()));
         let summary = format!("the consumer has {}, and {set}", quantity(number, one, many));
         Bad::new(Severity::Critical, claim, summary).detail("limit", limit).into()
     }

@@ -14,6 +14,7 @@ use smol_str::SmolStr;
 
 use super::draft;
 use crate::check::{Check, Follow, Scan};
+use crate::internal::{Relation, Trouble};
 use crate::report::{Severity, Subject};
 use crate::server::steps::find_in_log;
 use crate::subjects::{self, PRESENCE, clusters};
@@ -30,7 +31,7 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::VARZ, Endpoint::STATSZ]],
     enriching: PRESENCE,
     thresholds: &[],
-    scan: Scan::follow::<ServerNotAsListed>(),
+    scan: Scan::follow::<ServerNotAsListed>().finds(Trouble::Inventory).marks("version"),
     page: include_str!("hint_015_server_not_as_listed.md"),
 };
 
@@ -133,7 +134,7 @@ fn missing(subject: Subject) -> FindingDraft {
         .detail("listed in the inventory")
         .afterwards(Phrase::from("to find the cause, read the log of ").subject())
         .concluded("all other servers responded, and none has a route to this one")
-        .explained_by("HINT_001", subject);
+        .related(Relation::MissingPeer, [subject]);
     draft(
         "missing",
         claim,
@@ -155,7 +156,7 @@ fn outdated(server: &Server, wanted: &str, cluster: Subject) -> FindingDraft {
             .text(", update the inventory")
     };
     let what = Phrase::default().name(version).text(" instead of ").name(wanted);
-    let claim = claim(Verb::RUN, what, step).explained_by("SERVER_002", cluster);
+    let claim = claim(Verb::RUN, what, step).related(Relation::Implicated, [cluster]);
     let fact = server.version.as_ref().map(|version| Fact::of("version", version, &server.name));
     let summary = format!("the server runs {version}, but the inventory specifies {wanted}");
     draft("version", claim, &summary, fact.into_iter().collect())

@@ -10,6 +10,7 @@ use smol_str::SmolStr;
 
 use super::draft;
 use crate::check::{Check, Follow, Scan};
+use crate::internal::{Relation, Trouble};
 use crate::report::{Sentence, Severity, Subject};
 use crate::services::{ServiceView, reason, services, views};
 use crate::subjects::{PRESENCE, service};
@@ -27,7 +28,7 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::SRV_PING, Endpoint::SRV_INFO, Endpoint::SRV_STATS]],
     enriching: PRESENCE,
     thresholds: &[],
-    scan: Scan::follow::<ServiceNotAsListed>(),
+    scan: Scan::follow::<ServiceNotAsListed>().finds(Trouble::Inventory),
     page: include_str!("hint_016_service_not_as_listed.md"),
 };
 
@@ -156,7 +157,7 @@ fn too_few(subject: Subject, there: usize, wanted: usize) -> FindingDraft {
     let claim = claim(Verb::HAVE, what, step)
         .detail(format!("{there} of {wanted} in the inventory"))
         .concluded("the account was queried, and no further instance responded")
-        .explained_by("SERVICE_002", subject);
+        .related(Relation::Implicated, [subject]);
     let instances = words::count(there, "instance", "instances");
     let summary = format!("the service has {instances}, but the inventory specifies {wanted}");
     draft(if there == 0 { "missing" } else { "instances" }, claim, &summary, Vec::new())

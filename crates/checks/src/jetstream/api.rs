@@ -9,6 +9,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 use smol_str::SmolStr;
 
+use crate::internal::Relation;
 use crate::kit::{Bad, Counter, Events, Hidden, Seen};
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Judging, Reading, Reason, millis_between};
@@ -105,7 +106,7 @@ impl Requests {
         let domain = servers.first().map(|server| server.context().domain.clone());
         let meta_group = Subject::MetaGroup { domain: domain.unwrap_or_default() };
         let columns = [server::JS_API_TOTAL.declared(), server::JS_API_ERRORS.declared()];
-        Bad::new(Severity::Warning, claim.explained_by("META_006", meta_group), summary)
+        Bad::new(Severity::Warning, claim.related(Relation::MetaGroup, [meta_group]), summary)
             .detail("requests", self.total)
             .detail("errors", self.errors)
             .detail("per_second", self.rate)

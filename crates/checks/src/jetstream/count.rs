@@ -2,6 +2,7 @@
 
 use nats_hindsight_model::rows::tables::Stream;
 
+use crate::internal::Relation;
 use crate::kit::monitor::{Key, Owned};
 use crate::kit::{Bad, Judged, Outcome, Seen};
 use crate::report::{Severity, Subject};
@@ -74,7 +75,7 @@ impl Counted {
                         .subject(),
                 );
         Bad::new(severity, claim, format!("the stream has {counted}, and {set}"))
-            .explained_by((!is_most).then(|| ("HINT_009", Subject::clone(stream.subject()))))
+            .related(Relation::Implicated, (!is_most).then(|| Subject::clone(stream.subject())))
             .kind(if is_most { "too_many" } else { "too_few" })
             .detail("set", limit)
             .into()

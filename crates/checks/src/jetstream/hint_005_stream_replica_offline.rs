@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Stream;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Grouped, Judged, Lead, ON_STREAMS, RowCheck, SILENT_AFTER, Seen, YOUNG, scan, silent_member,
 };
@@ -18,7 +19,10 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&SILENT_AFTER, &YOUNG],
-    scan: scan::<StreamReplicaOffline>().and_logs(logged::quorum::stream_replica),
+    scan: scan::<StreamReplicaOffline>()
+        .and_logs(logged::quorum::stream_replica)
+        .finds(Trouble::ReplicaOffline)
+        .marks("replicas"),
     page: include_str!("hint_005_stream_replica_offline.md"),
     ..ON_STREAMS
 };

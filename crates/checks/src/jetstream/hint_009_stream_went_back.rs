@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Stream, stream};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::jetstream::origin::has_foreign_sequence;
 use crate::kit::{Bad, Hidden, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     title: "a stream lost its most recent messages",
     severity: Severity::Critical,
     category: "Consistency",
-    scan: scan::<StreamWentBack>(),
+    scan: scan::<StreamWentBack>().finds(Trouble::MessagesLost).marks("messages"),
     page: include_str!("hint_009_stream_went_back.md"),
     ..ON_STREAMS
 };
@@ -131,7 +132,7 @@ fn lost(
         .detail(format!("last sequence fell from {from} to {to}"))
         .afterwards(logs());
     if let Some(seat) = restarted.map(|server| stream.attendance().seat(server)) {
-        claim = claim.explained_by("SERVER_008", seat.clone()).explained_by("HINT_001", seat);
+        claim = claim.related(Relation::RunsOn, [seat.clone()]);
     }
     let summary = format!(
         "the last sequence fell from {from} to {to}, so the stream lost at least {}",

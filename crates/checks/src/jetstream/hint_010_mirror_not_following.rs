@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, source, stream};
 
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::jetstream::origin::{Known, copies_all, has_foreign_sequence, mirrored, missing};
 use crate::jetstream::sourcing;
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     title: "a mirror or a sourcing stream has stopped following its source",
     severity: Severity::Warning,
     category: "Consistency",
-    scan: scan::<MirrorNotFollowing>().and_logs(logged::health::sources),
+    scan: scan::<MirrorNotFollowing>().and_logs(logged::health::sources).finds(Trouble::Sourcing),
     page: include_str!("hint_010_mirror_not_following.md"),
     ..ON_STREAMS
 };
@@ -104,7 +105,7 @@ fn another_source(origin: &Seen<'_, Stream>, at: &Judging<'_>) -> Judged {
     let created = origin.get(stream::CREATED).ok();
     let is_new = created.zip(at.context.previous).is_some_and(|(created, before)| created > before);
     Bad::new(Severity::Warning, claim, summary)
-        .explained_by(is_new.then(|| ("CHANGE_004", Subject::clone(origin.subject()))))
+        .related(Relation::Implicated, is_new.then(|| Subject::clone(origin.subject())))
         .kind("another_source")
         .facts(origin.facts(&origin.row()?, &[stream::CREATED.declared()]))
         .into()
@@ -125,8 +126,7 @@ fn stopped(
         .run(Command::new("nats stream info {stream}"))
         .detail(format!("stuck at sequence {sequence}, {behind} behind"))
         .afterwards("to find the cause, search the server logs for \"Error processing inbound mirror message\"")
-        .explained_by("JETSTREAM_003", own())
-        .explained_by("JETSTREAM_010", own());
+.related(Relation::LimitedBy, [own()]);
     let summary = format!(
         "the mirror is in contact with {name} and {behind} behind, but its last sequence stays at {sequence}"
     );

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::{Declared, Labels};
 use serde_json::{Map, Value};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, monitor, scan_both};
 use crate::report::Severity;
 use crate::verdict::{Claim, Judging, Phrase, Verb};
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     subject: "stream, consumer, server",
-    scan: scan_both::<OfStreams, OfConsumers>(),
+    scan: scan_both::<OfStreams, OfConsumers>().finds(Trouble::Configuration).role(Role::Advice),
     page: include_str!("hint_011_monitor_metadata_ineffective.md"),
     ..ON_STREAMS
 };

@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, member_count, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&SETTLE_AFTER],
-    scan: scan::<StreamUnderReplicated>(),
+    scan: scan::<StreamUnderReplicated>().finds(Trouble::ReplicaCount).marks("replicas"),
     page: include_str!("hint_017_stream_under_replicated.md"),
     ..ON_STREAMS
 };

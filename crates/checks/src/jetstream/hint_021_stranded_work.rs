@@ -8,6 +8,7 @@ use nats_hindsight_model::rows::tables::{
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Hidden, Judged, Level, ON_STREAMS, Open, Outcome, RowCheck, Seen, ToldRow, scan,
 };
@@ -22,7 +23,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Health",
 
-    scan: scan::<StrandedWork>(),
+    scan: scan::<StrandedWork>().finds(Trouble::Stranded),
     page: include_str!("hint_021_stranded_work.md"),
     ..ON_STREAMS
 };

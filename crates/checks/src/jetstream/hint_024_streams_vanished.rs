@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 
 use super::kept::{self, Keeper, Kept, Key};
 use crate::check::{Check, Follow, Scan};
+use crate::internal::{Relation, Role, Trouble};
 use crate::kit::{Bad, Entries, Hidden, ON_SERVER_STREAMS, Outcome, report};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
@@ -27,7 +28,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Consistency",
     thresholds: &[&AFTER_RESTART],
-    scan: Scan::follow::<StreamsVanished>(),
+    scan: Scan::follow::<StreamsVanished>().finds(Trouble::StreamsLost).role(Role::DataLoss),
     page: include_str!("hint_024_streams_vanished.md"),
     ..ON_SERVER_STREAMS
 };
@@ -187,7 +188,7 @@ fn finding(seat: &Subject, known: &Known) -> Option<Bad> {
             "offline",
             Claim::new(Verb::state("cannot", "cannot", "could not"), what, step)
                 .detail(format!("API level {level} is needed"))
-                .explained_by("HINT_032", seat.clone()),
+                .related(Relation::Implicated, [seat.clone()]),
         )
     } else {
         let step = Phrase::from("stop publishers and keep the volume of ")
@@ -201,8 +202,8 @@ fn finding(seat: &Subject, known: &Known) -> Option<Bad> {
             "lost",
             claim
                 .concluded("the streams vanished after a restart, and no other server has them")
-                .explained_by("SERVER_015", seat.clone())
-                .explained_by("CHANGE_002", cluster),
+                .related(Relation::Implicated, [seat.clone()])
+                .related(Relation::Implicated, [cluster]),
         )
     };
     let claim = claim.run(Command::new("nats server request jetstream --name={server} --streams"));

@@ -9,6 +9,7 @@ use nats_hindsight_model::rows::tables::{Consumer, Stream, consumer, stream};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -22,7 +23,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&LEAST, &SETTLED],
-    scan: scan::<ConsumersPileUp>(),
+    scan: scan::<ConsumersPileUp>().finds(Trouble::HighCount),
     page: include_str!("hint_027_consumers_pile_up.md"),
     ..ON_STREAMS
 };

@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, consumer, stream};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Verb};
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     title: "the server keeps messages for MQTT sessions that are offline",
     severity: Severity::Info,
     category: "Saturation",
-    scan: scan::<MqttSessionsOffline>(),
+    scan: scan::<MqttSessionsOffline>().finds(Trouble::Waste),
     page: include_str!("hint_034_mqtt_sessions_offline.md"),
     ..ON_STREAMS
 };

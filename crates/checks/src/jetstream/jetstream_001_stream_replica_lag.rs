@@ -9,6 +9,7 @@ use serde_json::json;
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::late::Late;
 use crate::kit::{Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, YOUNG, scan};
 use crate::report::Severity;
@@ -23,7 +24,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Consistency",
     thresholds: &[&MIN_BEHIND, &SHARE, &YOUNG],
-    scan: scan::<StreamReplicaLag>(),
+    scan: scan::<StreamReplicaLag>().finds(Trouble::ReplicaLag).marks("replicas"),
     page: include_str!("jetstream_001_stream_replica_lag.md"),
     ..ON_STREAMS
 };
@@ -98,9 +99,8 @@ impl RowCheck for StreamReplicaLag {
             _ => {
                 let severity = if is_passing { Severity::Info } else { Severity::Warning };
                 let limit = format!("threshold {}", number(most));
-                Late::judge(late, stream, (severity, "lagging", &limit)).map(|outcome| {
-                    outcome.same_as("JETSTREAM_022").explained_by("OPT_SYS_007", stream.subject())
-                })
+                Late::judge(late, stream, (severity, "lagging", &limit))
+                    .map(|outcome| outcome.same_as("JETSTREAM_022"))
             }
         }
     }

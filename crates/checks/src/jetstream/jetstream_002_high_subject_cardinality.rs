@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, how_to_shrink, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SUBJECTS],
-    scan: scan::<HighSubjectCardinality>(),
+    scan: scan::<HighSubjectCardinality>().finds(Trouble::HighCount),
     page: include_str!("jetstream_002_high_subject_cardinality.md"),
     ..ON_STREAMS
 };

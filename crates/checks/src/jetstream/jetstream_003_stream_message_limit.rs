@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::limit::Limit;
 use crate::kit::{Judged, ON_STREAMS, Open, RowCheck, Seen, scan};
 use crate::report::Severity;
@@ -17,7 +18,10 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&NEAR],
-    scan: scan::<StreamMessageLimit>(),
+    scan: scan::<StreamMessageLimit>()
+        .finds(Trouble::StreamFull)
+        .or_by_kind(&[("near", Trouble::StreamFilling)])
+        .marks("limit"),
     page: include_str!("jetstream_003_stream_message_limit.md"),
     ..ON_STREAMS
 };

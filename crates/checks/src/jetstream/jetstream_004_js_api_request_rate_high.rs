@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Server;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::api::{self, Before, Requests};
 use crate::kit::{
     ClusterCheck, Frequency, Judged, ON_CLUSTERS, Outcome, Seen, Window, scan_clusters,
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&RATE, &MIN_REQUESTS, &BURST],
-    scan: scan_clusters::<RequestRateHigh>(),
+    scan: scan_clusters::<RequestRateHigh>().finds(Trouble::ApiLoad),
     page: include_str!("jetstream_004_js_api_request_rate_high.md"),
     ..ON_CLUSTERS
 };

@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::{Server, jetstream, server};
 use nats_hindsight_snapshot::Endpoint;
 
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::jetstream::api;
 use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::logged;
@@ -22,7 +23,7 @@ pub(super) static CHECK: Check = Check {
     category: "Performance",
     required: &[&[Endpoint::VARZ], &[Endpoint::JSZ]],
     thresholds: &[&INFLIGHT],
-    scan: scan::<ApiPendingHigh>().and_logs(logged::stalls::api_dropped),
+    scan: scan::<ApiPendingHigh>().and_logs(logged::stalls::api_dropped).finds(Trouble::ApiBacklog),
     page: include_str!("jetstream_005_js_api_pending_high.md"),
     ..ON_SERVERS
 };
@@ -73,7 +74,7 @@ impl RowCheck for ApiPendingHigh {
                     .subject()
                     .text(" for \"limit reached, dropping\" and \"took too long\""),
             )
-            .explained_by("META_006", Subject::MetaGroup { domain });
+            .related(Relation::MetaGroup, [Subject::MetaGroup { domain }]);
         let columns = [jetstream::API_INFLIGHT.declared()];
         Bad::new(
             Severity::Warning,

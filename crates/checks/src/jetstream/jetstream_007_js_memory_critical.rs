@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS, scan,
 };
@@ -20,7 +21,10 @@ pub(super) static CHECK: Check = Check {
     category: "Saturation",
     enriching: WITH_STREAMS,
     thresholds: &[&CRITICAL],
-    scan: scan::<JsMemoryCritical>().and_logs(logged::storage::memory_full),
+    scan: scan::<JsMemoryCritical>()
+        .and_logs(logged::storage::memory_full)
+        .finds(Trouble::MemoryStoreFull)
+        .marks("memory_storage"),
     page: include_str!("jetstream_007_js_memory_critical.md"),
     ..ON_SERVER_LOAD
 };

@@ -8,6 +8,7 @@ use nats_hindsight_model::rows::tables::{Server, Stream, server, stream};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::api::{self, Before, Requests};
 use crate::kit::{
     Bad, ClusterCheck, Frequency, Hidden, Judged, Level, ON_CLUSTERS, Open, Outcome, Seen, WINDOW,
@@ -26,7 +27,7 @@ pub(super) static CHECK: Check = Check {
     category: "Errors",
     enriching: WITH_STREAMS,
     thresholds: &[&SHARE, &MIN_ERRORS, &WINDOW],
-    scan: scan_clusters::<ErrorRateHigh>(),
+    scan: scan_clusters::<ErrorRateHigh>().finds(Trouble::ApiErrors),
     page: include_str!("jetstream_009_js_api_error_rate_high.md"),
     ..ON_CLUSTERS
 };

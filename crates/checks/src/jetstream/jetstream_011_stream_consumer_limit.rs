@@ -10,6 +10,7 @@ use nats_hindsight_model::rows::{Declared, KeptRow, Row};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Judged, Level, ON_JETSTREAM_ACCOUNTS, ON_STREAMS, Open, Outcome, RowCheck, Seen, idle_ms,
     scan,
@@ -26,7 +27,7 @@ pub(super) static CHECK: Check = Check {
     category: "Saturation",
     enriching: ON_JETSTREAM_ACCOUNTS.enriching,
     thresholds: &[&NEAR],
-    scan: scan::<StreamConsumerLimit>(),
+    scan: scan::<StreamConsumerLimit>().finds(Trouble::HighCount).marks("limit"),
     page: include_str!("jetstream_011_stream_consumer_limit.md"),
     ..ON_STREAMS
 };

@@ -4,10 +4,11 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Judged, Level, ON_SERVERS, Open, Outcome, RowCheck, Seen, Storage, WITH_STREAMS, scan,
 };
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     category: "Saturation",
     enriching: WITH_STREAMS,
     thresholds: &[&CRITICAL],
-    scan: scan::<JsStoragePromised>(),
+    scan: scan::<JsStoragePromised>().finds(Trouble::StorageReserved).marks("file_storage"),
     page: include_str!("jetstream_012_js_storage_promised.md"),
     ..ON_SERVERS
 };
@@ -70,7 +71,7 @@ impl RowCheck for JsStoragePromised {
             let claim = Claim::new(Verb::HAVE, format!("{left} file storage left for new streams"), step)
                 .run(Command::new("nats server report jetstream --host={server}"))
                 .then(server.raise_limit(Storage::File))
-                .detail(taken.as_str()).explained_by("OPT_COST_005", Subject::clone(server.subject()))
+                .detail(taken.as_str())
                 .afterwards(Phrase::from("to find the cause, check which streams were created or grew on ").subject())
                 .same_as("JETSTREAM_016");
             let summary = format!("the server has {taken}; a stream whose max_bytes exceeds the rest cannot be placed there");

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -15,7 +16,7 @@ pub(super) static CHECK: Check = Check {
     title: "a stream replica reports more subjects than messages",
     severity: Severity::Warning,
     category: "Consistency",
-    scan: scan::<SubjectCountImpossible>(),
+    scan: scan::<SubjectCountImpossible>().finds(Trouble::StoreDamaged),
     page: include_str!("jetstream_013_subject_count_impossible.md"),
     ..ON_STREAMS
 };

@@ -8,6 +8,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     title: "the replicas of a stream have diverged",
     severity: Severity::Warning,
     category: "Consistency",
-    scan: scan::<ReplicaDivergence>(),
+    scan: scan::<ReplicaDivergence>().finds(Trouble::ReplicaDivergence).marks("replicas"),
     page: include_str!("jetstream_014_replica_divergence.md"),
     ..ON_STREAMS
 };
@@ -114,7 +115,7 @@ impl RowCheck for ReplicaDivergence {
             .then("back up the stream, then rebuild the incomplete replica as `hindsight explain JETSTREAM_013` describes. Messages that only that replica has are lost")
             .detail(format!("{own} there, {of_leader} on the leader"))
             .afterwards(Phrase::from("to find the cause, search the log of ").name(&server).text(" for \"Catchup for stream\""))
-            .explained_by("JETSTREAM_001", Subject::clone(stream.subject()));
+.related(Relation::Implicated, [Subject::clone(stream.subject())]);
         let summary = format!(
             "the replica on {server} is current and has the leader's last sequence, but it has {own} where the leader has {of_leader}"
         );

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{JetStream, Stream, jetstream, stream};
 use serde_json::Value;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::origin::{self, Known, Origin};
 use crate::kit::monitor::Key;
 use crate::kit::{Bad, Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
@@ -22,7 +23,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Consistency",
     thresholds: &[&SILENT],
-    scan: scan::<MirrorSilent>(),
+    scan: scan::<MirrorSilent>().finds(Trouble::Sourcing),
     page: include_str!("jetstream_015_mirror_silent.md"),
     ..ON_STREAMS
 };

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::Stream;
 use serde_json::Value;
 
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::jetstream::origin::{self, Known, Origin};
 use crate::kit::monitor::{self, Key, Watch, Watched};
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, Seen, scan};
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     title: "a mirror or sourcing stream has reached its lag-critical threshold",
     severity: Severity::Critical,
     category: "Consistency",
-    scan: scan::<Watched<MirrorLag>>(),
+    scan: scan::<Watched<MirrorLag>>().finds(Trouble::Sourcing),
     page: include_str!("jetstream_017_mirror_lag_critical.md"),
     ..ON_STREAMS
 };
@@ -59,8 +60,7 @@ impl Watch for MirrorLag {
                 )
                 .name(&worst.name),
             )
-            .explained_by("JETSTREAM_003", own())
-            .explained_by("JETSTREAM_010", own());
+            .related(Relation::LimitedBy, [own()]);
         let summary = format!("the stream is {behind} behind {}, and {set}", worst.name);
         Bad::new(Severity::Critical, worst.explains(stream, claim), summary)
             .columns(Vec::new())

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::Stream;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::jetstream_015_mirror_silent::silent;
 use crate::jetstream::origin::{self, Known};
 use crate::kit::monitor::{self, Key, Watch, Watched};
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     title: "a source has not been seen within the seen-critical threshold of a stream",
     severity: Severity::Critical,
     category: "Consistency",
-    scan: scan::<Watched<MirrorSeen>>(),
+    scan: scan::<Watched<MirrorSeen>>().finds(Trouble::Sourcing),
     page: include_str!("jetstream_018_mirror_seen_critical.md"),
     ..ON_STREAMS
 };

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, source, stream};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::count::differs;
 use crate::jetstream::origin::{listed, sources};
 use crate::kit::monitor::{self, Key, Watch, Watched};
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     title: "a stream has more sources than its max-sources threshold",
     severity: Severity::Critical,
     category: "Health",
-    scan: scan::<Watched<MaxSources>>(),
+    scan: scan::<Watched<MaxSources>>().finds(Trouble::Configuration),
     page: include_str!("jetstream_020_max_sources.md"),
     ..ON_STREAMS
 };

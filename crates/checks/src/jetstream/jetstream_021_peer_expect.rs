@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Peer, Stream, StreamPeer, stream};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::count::differs;
 use crate::kit::monitor::{self, Key, Watch, Watched};
 use crate::kit::{Judged, ON_STREAMS, Outcome, Seen, member_count, scan};
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     title: "the number of replicas of a stream differs from its peer-expect threshold",
     severity: Severity::Critical,
     category: "Health",
-    scan: scan::<Watched<PeerExpect>>(),
+    scan: scan::<Watched<PeerExpect>>().finds(Trouble::ReplicaCount).marks("replicas"),
     page: include_str!("jetstream_021_peer_expect.md"),
     ..ON_STREAMS
 };

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Peer, Stream, StreamPeer, stream};
 use serde_json::json;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::late::Late;
 use crate::kit::monitor::{self, Key, Watch, Watched};
 use crate::kit::{Judged, ON_STREAMS, Seen, scan};
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     title: "a stream replica lags by more than its peer-lag-critical threshold",
     severity: Severity::Critical,
     category: "Consistency",
-    scan: scan::<Watched<PeerLag>>(),
+    scan: scan::<Watched<PeerLag>>().finds(Trouble::ReplicaLag).marks("replicas"),
     page: include_str!("jetstream_022_peer_lag_critical.md"),
     ..ON_STREAMS
 };

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Peer, Stream, StreamPeer, stream};
 use serde_json::json;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::late::Late;
 use crate::kit::monitor::{self, Key, Watch, Watched};
 use crate::kit::{Judged, Lead, ON_STREAMS, SILENT_AFTER, Seen, scan};
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Consistency",
     thresholds: &[&SILENT_AFTER],
-    scan: scan::<Watched<PeerSeen>>(),
+    scan: scan::<Watched<PeerSeen>>().finds(Trouble::ReplicaOffline).marks("replicas"),
     page: include_str!("jetstream_023_peer_seen_critical.md"),
     ..ON_STREAMS
 };

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::count::Counted;
 use crate::kit::{Judged, ON_STREAMS, RowCheck, Seen, monitor, scan};
 use crate::report::Severity;
@@ -15,7 +16,7 @@ pub(super) static CHECK: Check = Check {
     title: "the message count of a stream has reached a threshold in its metadata",
     severity: Severity::Critical,
     category: "Saturation",
-    scan: scan::<MessageCount>(),
+    scan: scan::<MessageCount>().finds(Trouble::StreamSize).marks("messages"),
     page: include_str!("jetstream_024_message_count.md"),
     ..ON_STREAMS
 };

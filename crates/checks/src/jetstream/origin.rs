@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
+use crate::internal::Relation;
 use crate::kit::{Bad, Hidden, Seen};
 use crate::report::Subject;
 use crate::verdict::{Claim, Fact, Reason, millis_between};
@@ -111,9 +112,9 @@ impl Origin {
         let known = copy.sibling(None, &self.name);
         let hidden = known.as_ref().and_then(|origin| origin.row().err());
         let lost = hidden.iter().flat_map(Hidden::by).cloned();
-        let claim = claim.explained_by_any("HINT_001", lost);
+        let claim = claim.related(Relation::MissingPeer, lost);
         let subject = known.map_or_else(own, |origin| Subject::clone(origin.subject()));
-        claim.explained_by("JETSTREAM_008", subject)
+        claim.related(Relation::Origin, [subject])
     }
 }
 

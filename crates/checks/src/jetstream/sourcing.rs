@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Source, Stream, source, stream};
 
 use super::hint_010_mirror_not_following::CONTACT;
 use super::origin::{Known, sources};
+use crate::internal::Relation;
 use crate::kit::{Bad, Hidden, Judged, Outcome, Seen};
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Command, Phrase, Reason, Verb, millis_between};
@@ -90,7 +91,7 @@ fn finding(copy: &Seen<'_, Stream>, origin: &Seen<'_, Stream>, one: &Row<'_, Sou
     .detail(why)
     .concluded("the source has had newer messages for two snapshots, and none arrived");
     Bad::of(Severity::Warning, claim)
-        .explained_by(is_recreated.then(|| ("CHANGE_004", Subject::clone(origin.subject()))))
+        .related(Relation::Implicated, is_recreated.then(|| Subject::clone(origin.subject())))
         .kind("source_ignored")
         .columns(vec![stream::LAST_SEQ.declared(), stream::LAST_TS.declared()])
         .facts(copy.facts(one, &[source::LAG.declared()]))

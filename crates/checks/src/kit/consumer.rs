@@ -132,7 +132,7 @@ impl<'a> Seen<'a, Consumer> {
 
     /// Its stream.
     pub(crate) fn stream_subject(&self) -> Option<Subject> {
-        stream_of(self.subject())
+        self.subject().stream()
     }
 
     /// Cites the row of its stream.
@@ -166,11 +166,6 @@ impl Entity for Consumer {
     fn identity(seen: &Seen<'_, Self>) -> Option<Identity> {
         let row = seen.row().ok()?;
         Some(Identity::new(row.get(consumer::CREATED).ok()?, row.get(consumer::GROUP).ok()))
-    }
-
-    /// Nothing is delivered from a stream without quorum.
-    fn cause(subject: &Subject) -> Option<(&'static str, Subject)> {
-        Some(("JETSTREAM_008", stream_of(subject)?))
     }
 
     fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {
@@ -288,12 +283,4 @@ fn subject(stream: &Subject, consumer: &SmolStr) -> Option<Subject> {
     };
     let consumer = consumer.clone();
     Some(Subject::Consumer { account, account_id, domain, cluster, stream, consumer })
-}
-
-fn stream_of(consumer: &Subject) -> Option<Subject> {
-    let Subject::Consumer { account, account_id, domain, cluster, stream, .. } = consumer.clone()
-    else {
-        return None;
-    };
-    Some(Subject::Stream { account, account_id, domain, cluster, stream })
 }

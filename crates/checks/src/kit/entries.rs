@@ -43,11 +43,6 @@ pub(crate) trait Entity: Table + Sized + 'static {
         None
     }
 
-    /// The check and the subject whose finding would explain every finding about a subject.
-    fn cause(_: &Subject) -> Option<(&'static str, Subject)> {
-        None
-    }
-
     /// Everybody of whom there should be a row, in order.
     fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>>;
 

@@ -151,11 +151,6 @@ impl<'a> Seen<'a, JetStream> {
         leader.raft()?.get(group::LEADER_SINCE).ok()
     }
 
-    /// The finding that explains what follows from lost quorum.
-    pub(crate) fn quorum_lost(&self) -> (&'static str, Subject) {
-        ("META_006", Subject::clone(self.subject()))
-    }
-
     /// Names of the members that did not answer.
     pub(crate) fn silent_members(&self) -> impl Iterator<Item = &'a SmolStr> {
         let Membership { told, names, .. } = self.context();

@@ -10,6 +10,7 @@ use serde_json::{Map, Value};
 use smol_str::SmolStr;
 
 use super::hidden::Hidden;
+use crate::internal::{Circumstances, Relation};
 use crate::report::{Severity, Subject, rfc3339};
 use crate::verdict::{Claim, Fact, FindingDraft, Judging};
 
@@ -27,14 +28,6 @@ pub(crate) enum Outcome {
 }
 
 impl Outcome {
-    /// Names a finding that explains this one, if it is a finding.
-    pub(crate) fn explained_by(self, code: &'static str, subject: &Subject) -> Self {
-        match self {
-            Self::Bad(bad) => Self::Bad(Box::new(bad.explained_by(Some((code, subject.clone()))))),
-            other => other,
-        }
-    }
-
     /// Names a check whose finding about the same subject stands for this one, if it is a finding.
     pub(crate) fn same_as(self, code: &'static str) -> Self {
         match self {
@@ -124,17 +117,24 @@ impl Bad {
         Self { members, ..self }
     }
 
-    /// Names the finding that explains it, if there may be one.
-    pub(crate) fn explained_by(self, cause: Option<(&'static str, Subject)>) -> Self {
-        match cause {
-            Some((code, subject)) => Self { claim: self.claim.explained_by(code, subject), ..self },
-            None => self,
-        }
+    /// States which other subjects are involved.
+    pub(crate) fn related(
+        self,
+        relation: Relation,
+        subjects: impl IntoIterator<Item = Subject>,
+    ) -> Self {
+        Self { claim: self.claim.related(relation, subjects), ..self }
+    }
+
+    /// Adds to what the engine knows of it.
+    pub(crate) fn noting(mut self, note: impl FnOnce(&mut Circumstances)) -> Self {
+        note(self.claim.circumstances_mut());
+        self
     }
 
     /// Says something else of the subject.
     pub(crate) fn claim(self, claim: Claim) -> Self {
-        Self { claim, ..self }
+        Self { claim: claim.instead_of(&self.claim), ..self }
     }
 
     /// Lowers the severity to info.
@@ -160,12 +160,14 @@ impl Bad {
             Gain::Consumers => "consumers",
             Gain::Connections => "connections",
         };
-        self.detail("gain", amount).detail("gain_unit", unit)
+        self.noting(|it| it.gain = Some(crate::internal::Gain { amount, unit }))
+            .detail("gain", amount)
+            .detail("gain_unit", unit)
     }
 
     /// When it began, if that was before the epoch in which it became a finding.
     pub(crate) fn since(self, time: Timestamp) -> Self {
-        self.detail("since", rfc3339(time))
+        self.noting(|it| it.onset = Some(time)).detail("since", rfc3339(time))
     }
 
     /// Cites these columns only.

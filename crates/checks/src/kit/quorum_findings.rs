@@ -8,6 +8,7 @@ use super::Bad;
 use super::attendance::Attendance;
 use super::entries::Seen;
 use super::group::{Group, Grouped, Silent};
+use crate::internal::Relation;
 use crate::report::{Severity, Subject, rfc3339};
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 use crate::words::duration_ms;
@@ -20,10 +21,6 @@ const FIND_UNSEEN: &str = "check that every configured gateway is connected";
 pub(super) const REPORT: &str = "nats server report jetstream";
 
 const LOSE: Verb = Verb::state("has lost", "have lost", "lost");
-
-/// The checks that tell why a server that answers keeps nothing any more: its disk or memory is full, or its
-/// JetStream stopped.
-const STOPPED: &[&str] = &["JETSTREAM_016", "JETSTREAM_007", "SERVER_014"];
 
 /// Why a group has no leader although enough members are left: what to do first, and a summary. `unseen`
 /// members count that nobody has ever seen.
@@ -71,6 +68,7 @@ pub(crate) fn silence<T: Grouped>(group: Group, seen: &Seen<'_, T>, at: &Judging
     let claim = offline(&group.silent, seen);
     Bad::new(severity, explained(claim, seen, &names), summary)
         .columns(Vec::new())
+        .noting(|it| it.silent_peers = names)
         .detail("silent", details(&group.silent, at))
         .detail("spare", spare)
         .facts(group.facts)
@@ -127,10 +125,10 @@ pub(crate) fn explained<T: Grouped>(
         return claim;
     }
     let lost = servers.iter().map(|name| attendance.seat(name));
-    let claim = claim.explained_by_any("HINT_001", lost);
+    let claim = claim.related(Relation::MissingPeer, lost);
     match &**seen.subject() {
         Subject::Stream { domain, .. } | Subject::Consumer { domain, .. } => {
-            claim.explained_by("META_001", Subject::MetaGroup { domain: domain.clone() })
+            claim.related(Relation::MetaGroup, [Subject::MetaGroup { domain: domain.clone() }])
         }
         _ => claim,
     }
@@ -140,7 +138,7 @@ pub(crate) fn explained<T: Grouped>(
 fn stopped_explains(claim: Claim, servers: &[SmolStr], attendance: &Attendance) -> Claim {
     let answering = servers.iter().filter(|name| attendance.answered(name));
     let seats = answering.map(|name| attendance.seat(name));
-    STOPPED.iter().fold(claim, |claim, code| claim.explained_by_any(code, seats.clone()))
+    claim.related(Relation::StoppedPeer, seats)
 }
 
 /// The finding that there is no leader, and that too few members answered a request to all servers to elect one.
@@ -195,7 +193,7 @@ pub(super) fn lost<T: Grouped>(
         .run(Command::new(REPORT))
         .afterwards(find_cause(&names))
         .concluded(format!("the missing {member}s did not respond to their peers"))
-        .explained_by_any("HINT_001", down.map(|name| attendance.seat(name)));
+        .related(Relation::MissingPeer, down.map(|name| attendance.seat(name)));
     let claim = stopped_explains(claim, &names, attendance);
     let missing = match names.len() {
         0 => String::new(),
@@ -212,6 +210,7 @@ pub(super) fn lost<T: Grouped>(
     Bad::new(Severity::Critical, claim, summary)
         .columns(Vec::new())
         .kind("lost")
+        .noting(|it| it.silent_peers = names)
         .detail("silent", details(silent, at))
         .detail("size", size)
         .detail("needed", needed)

@@ -303,8 +303,7 @@ pub(super) fn add<T: Entity>(
     out: &mut Judging<'_>,
 ) {
     let subject = Arc::clone(subject);
-    let Ok(Outcome::Bad(bad)) = judged else { return report(subject, judged, out) };
-    let mut bad = bad.explained_by(T::cause(&subject));
+    let Ok(Outcome::Bad(mut bad)) = judged else { return report(subject, judged, out) };
     let own = || columns.iter().copied().filter(|column| column.table == T::KIND).collect();
     let columns: Vec<&'static Declared> = bad.columns.take().unwrap_or_else(own);
     out.finding(subject, bad.draft(seen.map(|seen| seen.cite(&columns)).unwrap_or_default()));

@@ -20,6 +20,7 @@ use super::counter::Counter;
 use super::entries::{Entity, Entry, Seen, ToldRow, cite};
 use super::hidden::Hidden;
 use crate::check::{Check, Scan};
+use crate::internal::Relation;
 use crate::report::{Severity, Subject};
 use crate::subjects::{PRESENCE, seat_of, silent_servers, unheard};
 use crate::verdict::{Claim, Fact, Judging, Reading, Reason};
@@ -108,8 +109,8 @@ impl<'a, T: Entity<Context = Process>> Seen<'a, T> {
     pub(crate) fn restart_explains(&self, claim: Claim) -> Claim {
         let cluster = Subject::Cluster { cluster: self.context().cluster.clone() };
         claim
-            .explained_by("SERVER_008", Subject::clone(self.subject()))
-            .explained_by("SERVER_002", cluster)
+            .related(Relation::Implicated, [Subject::clone(self.subject())])
+            .related(Relation::Implicated, [cluster])
     }
 
     /// Cites what its row has in some columns.

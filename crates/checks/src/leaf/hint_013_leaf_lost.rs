@@ -14,6 +14,7 @@ use serde_json::json;
 use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
+use crate::internal::{Relation, Trouble};
 use crate::kit::YOUNG;
 use crate::logged;
 use crate::report::{Severity, Subject, rfc3339};
@@ -34,7 +35,7 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::LEAFZ]],
     enriching: SERVER_ENDPOINTS,
     thresholds: &[&LONG_GONE, &ROAMING, &ROAMING_WITHIN, &YOUNG],
-    scan: Scan::follow::<LeafLost>().and_logs(logged::links::leaf_nodes),
+    scan: Scan::follow::<LeafLost>().and_logs(logged::links::leaf_nodes).finds(Trouble::LeafDown),
     page: include_str!("hint_013_leaf_lost.md"),
 };
 
@@ -244,7 +245,7 @@ fn draft(name: &str, one: &Known, leafs: &Leafs, out: &Judging<'_>) -> FindingDr
         .afterwards(log("to find the cause, search the log of "))
         .concluded("no server of the hub lists the leafnode connection");
     if let Some(seat) = &one.seat {
-        claim = claim.explained_by("HINT_001", seat.clone());
+        claim = claim.related(Relation::MissingPeer, [seat.clone()]);
     }
     let evidence = hubs(one, leafs).map(|hub| {
         let reply = Citation::data(Endpoint::LEAFZ, &hub.name, hub.bare == Some(true));

@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::link::leaf;
 
 use crate::blanks::{BEFORE_RENAMING, severity_of};
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_LEAFS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     title: "the server name of a leaf node contains whitespace",
     severity: Severity::Warning,
     category: "Consistency",
-    scan: scan::<LeafnodeNameWhitespace>(),
+    scan: scan::<LeafnodeNameWhitespace>().finds(Trouble::Configuration),
     page: include_str!("leaf_001_leafnode_name_whitespace.md"),
     ..ON_LEAFS
 };

@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::tables::Leaf;
 use nats_hindsight_model::rows::tables::link::leaf;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_LEAFS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Performance",
     thresholds: &[&RTT],
-    scan: scan::<HighLeafRtt>(),
+    scan: scan::<HighLeafRtt>().finds(Trouble::Latency),
     page: include_str!("leaf_002_high_leaf_rtt.md"),
     ..ON_LEAFS
 };

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::Leaf;
 use nats_hindsight_model::rows::tables::link::leaf;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_LEAFS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SUBSCRIPTIONS, &MANY],
-    scan: scan::<LeafnodeSubscriptionCountHigh>(),
+    scan: scan::<LeafnodeSubscriptionCountHigh>().finds(Trouble::HighCount),
     page: include_str!("leaf_003_leafnode_subscription_count_high.md"),
     ..ON_LEAFS
 };

@@ -7,6 +7,7 @@ use nats_hindsight_model::logs::{Burst, Kind, Link, Scene, Server};
 use super::kit::{MINUTE, at_least, error, first, happened, seat};
 use crate::conn::conn_003_connection_stopped::LEAST;
 use crate::conn::reasons::{Harmless, ending};
+use crate::internal::Relation;
 use crate::report::{Sentence, Severity};
 use crate::server::{server_004_slow_consumers as slow, server_013_stalled_clients as stalls};
 use crate::subjects::account;
@@ -100,7 +101,7 @@ pub(crate) fn slow_in_account(scene: &Scene, out: &mut Hearing<'_>) {
         if burst.link == Link::Client && !burst.about.account.is_empty() {
             let (count, claim) = disconnected(burst, "had");
             let (subject, claim) =
-                (account(&burst.about.account), claim.explained_by("SERVER_004", seat(server)));
+                (account(&burst.about.account), claim.related(Relation::RunsOn, [seat(server)]));
             let episode = happened((server, burst), subject, ("clients", Severity::Warning), claim);
             out.tell(
                 episode.if_enough(
@@ -124,7 +125,7 @@ pub(crate) fn stalled(scene: &Scene, out: &mut Hearing<'_>) {
             "find the subscriber that cannot keep up with them",
         )
         .detail(format!("{}, for up to {longest}", at_least(burst.count, "time", "times")))
-        .explained_by("SERVER_004", seat(server));
+        .related(Relation::Implicated, [seat(server)]);
         let episode = happened((server, burst), seat(server), ("stalled", Severity::Info), claim);
         out.tell(episode.if_enough(burst.count >= out.settings.count(&stalls::NEW)));
     }
@@ -186,8 +187,10 @@ pub(crate) fn rejected(scene: &Scene, out: &mut Hearing<'_>) {
         .together(format!("{noun}s"))
         .detail(Phrase::from(format!("{reason}, ")).sentence(&named));
         let claim = match burst.kind {
-            Kind::MaxConnections => claim.explained_by("SERVER_011", seat(server)),
-            Kind::AccountLimit => claim.explained_by("ACCOUNTS_001", account(&burst.about.account)),
+            Kind::MaxConnections => claim.related(Relation::LimitedBy, [seat(server)]),
+            Kind::AccountLimit => {
+                claim.related(Relation::LimitedBy, [account(&burst.about.account)])
+            }
             _ => claim,
         };
         let is_enough = ending.one_is_enough || burst.count >= out.settings.count(&LEAST);

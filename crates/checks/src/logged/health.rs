@@ -9,6 +9,7 @@ use super::kit::{
     quotes, read_before, repeated, seat, until,
 };
 use super::meta;
+use crate::internal::Relation;
 use crate::kit::YOUNG;
 use crate::report::{Sentence, Severity};
 use crate::server::server_015_stream_recovery_failure::LASTING;
@@ -34,7 +35,7 @@ pub(crate) fn jetstream(scene: &Scene, out: &mut Hearing<'_>) {
             let claim = Claim::new(Verb::HAVE, "JetStream disabled", step)
                 .detail(if burst.kind == Kind::JsDisabled { burst.class.as_str() } else { "" })
                 .afterwards(read_before(burst))
-                .explained_by("JETSTREAM_016", seat(server));
+                .related(Relation::LimitedBy, [seat(server)]);
             let restart = server.between(Kind::Start, burst.first.time..i64::MAX).first();
             let episode =
                 happened((server, burst), seat(server), ("off", Severity::Critical), claim);

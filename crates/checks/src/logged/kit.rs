@@ -32,7 +32,8 @@ fn cluster_name(server: &Server) -> SmolStr {
     server.cluster.clone().unwrap_or_else(alone)
 }
 
-pub(super) fn seat(server: &Server) -> Subject {
+/// The subject of the server that wrote a log.
+pub fn seat(server: &Server) -> Subject {
     subjects::server(&cluster_name(server), &server.name)
 }
 
@@ -69,7 +70,7 @@ pub(super) fn by_cluster(scene: &Scene, kind: Kind) -> BTreeMap<Subject, Vec<Sai
 }
 
 /// The stream or consumer that a line names.
-pub(super) fn asset(server: &Server, about: &About) -> Subject {
+pub fn asset(server: &Server, about: &About) -> Subject {
     let known = |name: &SmolStr| if name.is_empty() { "(unknown)".into() } else { name.clone() };
     let (account, account_id, stream) =
         (known(&about.account), known(&about.account), known(&about.stream));

@@ -10,6 +10,7 @@ use super::kit::{
 };
 use super::peers::Peers;
 use super::quorum::within;
+use crate::internal::Relation;
 use crate::kit::YOUNG;
 use crate::leaf::hint_013_leaf_lost::{ROAMING, ROAMING_WITHIN};
 use crate::report::{Severity, Subject};
@@ -136,7 +137,7 @@ pub(crate) fn stale(scene: &Scene, out: &mut Hearing<'_>) {
                     Phrase::from("check the network of ").subject().text(" and its peers"),
                 )
                 .at_that_time()
-                .explained_by_any("HINT_001", lost.chain([seat(server)]));
+                .related(Relation::MissingPeer, lost.chain([seat(server)]));
                 let episode =
                     happened((server, close[0]), seat(server), ("links", Severity::Warning), claim);
                 out.tell(episode.quoting(

@@ -10,6 +10,7 @@ use super::kit::{
     repeated, seat, waited_at_start,
 };
 use super::quorum::{is_led, lost_quorum, within};
+use crate::internal::Relation;
 use crate::meta::meta_003_meta_leader_flapping::{CHANGES, WINDOW};
 use crate::meta::meta_004_meta_snapshot_slow::{SLOW, VERY_SLOW};
 use crate::report::Severity;
@@ -138,7 +139,7 @@ pub(super) fn cut_off(scene: &Scene) -> Vec<Episode> {
             one.said,
             server.clone(),
             ("no_leader", Severity::Critical),
-            claim.explained_by("HINT_001", server),
+            claim.related(Relation::MissingPeer, [server]),
         ))
     };
     leaderless(scene).iter().filter(|one| one.is_alone).map(episode).collect()

@@ -17,7 +17,7 @@ pub(crate) mod changes;
 pub(crate) mod clients;
 mod ends;
 pub(crate) mod health;
-mod kit;
+pub(crate) mod kit;
 pub(crate) mod links;
 pub(crate) mod meta;
 mod peers;

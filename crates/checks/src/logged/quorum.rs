@@ -7,6 +7,7 @@ use nats_hindsight_model::logs::{About, Kind, Link, SECOND, Scene};
 
 use super::absences::lost_servers;
 use super::kit::{Said, asset, first, is_leaving, reconnected, repeated};
+use crate::internal::Relation;
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Command, Episode, Hearing, Phrase, Verb};
 
@@ -68,7 +69,7 @@ pub(super) fn lost_quorum(lost: &[Subject]) -> Claim {
     Claim::new(LOSE, "quorum", "bring the missing servers back online, or restore their routes")
         .run(Command::new("nats server report jetstream"))
         .afterwards("to find the cause, check which servers were down or cut off")
-        .explained_by_any("HINT_001", lost.iter().cloned())
+        .related(Relation::MissingPeer, lost.iter().cloned())
 }
 
 fn tell(scene: &Scene, kind: Kind, of_replicas: bool, out: &mut Hearing<'_>) {
@@ -114,8 +115,8 @@ fn cut_off((server, burst): Said<'_>, lost: &[Subject]) -> Episode {
         .detail(Phrase::from("on ").name(&server.name))
         .afterwards(step())
         .concluded("that replica reports no quorum, and the log of the leader goes on without that")
-        .explained_by_any(
-            "HINT_001",
+        .related(
+            Relation::MissingPeer,
             lost.iter().filter(|it| it.short_name() == server.name).cloned(),
         );
     let back = reconnected(server, Link::Route, burst.last().time, |_| true);

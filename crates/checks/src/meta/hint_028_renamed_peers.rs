@@ -12,6 +12,7 @@ use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Entries, Grouped, Hidden, History, Judged, Lead, ON_META_GROUPS, Outcome, SILENT_AFTER,
     Seen, report,
@@ -28,7 +29,7 @@ pub(super) static CHECK: Check = Check {
     category: "Health",
     subject: "server",
     thresholds: &[&SILENT_AFTER],
-    scan: Scan::follow::<RenamedPeers>(),
+    scan: Scan::follow::<RenamedPeers>().finds(Trouble::ReplicaCount),
     page: include_str!("hint_028_renamed_peers.md"),
     ..ON_META_GROUPS
 };

@@ -9,6 +9,7 @@ use nats_hindsight_model::rows::tables::JetStream;
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Grouped, Judged, Lead, ON_META_GROUPS, Outcome, RowCheck, SILENT_AFTER, Seen, Silent,
     YOUNG, scan, silence,
@@ -25,7 +26,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&SILENT_AFTER, &YOUNG, &LONG_GONE],
-    scan: scan::<MetaPeerOffline>(),
+    scan: scan::<MetaPeerOffline>().finds(Trouble::ReplicaOffline),
     page: include_str!("meta_001_meta_peer_offline.md"),
     ..ON_META_GROUPS
 };

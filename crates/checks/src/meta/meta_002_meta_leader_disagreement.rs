@@ -8,6 +8,7 @@ use serde_json::json;
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Judged, MetaMember, ON_META_GROUPS, Outcome, RowCheck, SILENT_AFTER, Seen, scan,
 };
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Consistency",
     thresholds: &[&SILENT_AFTER],
-    scan: scan::<MetaLeaderDisagreement>(),
+    scan: scan::<MetaLeaderDisagreement>().finds(Trouble::LeaderUnknown),
     page: include_str!("meta_002_meta_leader_disagreement.md"),
     ..ON_META_GROUPS
 };
@@ -109,7 +110,6 @@ fn disagreement<'a>(seen: &Seen<'a, JetStream>, voices: &[(&'a MetaMember, &'a S
         .columns(Vec::new())
         .detail("leaders", json!(leaders))
         .facts(voices.iter().flat_map(|(member, _)| member.facts(&jsz, &varz)))
-        .explained_by((kind == "disagreement").then(|| seen.quorum_lost()))
 }
 
 /// Whether the members of one leader know any of those of the others.

@@ -7,9 +7,10 @@ use nats_hindsight_model::rows::tables::{JetStream, jetstream};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::logged;
-use crate::report::{Severity, rfc3339};
+use crate::report::{Severity, Subject, rfc3339};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Reading, Reason, Verb, millis_between};
 use crate::words::{no_more_than, quantity};
@@ -21,7 +22,9 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Errors",
     thresholds: &[&CHANGES, &WINDOW],
-    scan: scan::<MetaLeaderFlapping>().and_logs(logged::meta::flapping),
+    scan: scan::<MetaLeaderFlapping>()
+        .and_logs(logged::meta::flapping)
+        .finds(Trouble::LeaderFlapping),
     page: include_str!("meta_003_meta_leader_flapping.md"),
     ..ON_META_GROUPS
 };
@@ -136,12 +139,11 @@ fn flapping(changes: &[Change], seen: &Seen<'_, JetStream>) -> Bad {
     let was_without = changes.iter().any(|change| change.was_without);
     let mut bad = Bad::new(Severity::Warning, claim, summary)
         .detail("changes", times)
-        .explained_by(was_without.then(|| seen.quorum_lost()));
+        .related(Relation::MetaGroup, was_without.then(|| Subject::clone(seen.subject())));
     // A server without room gives up the lead.
     for change in changes {
         let seat = || seen.attendance().seat(&change.leader);
-        bad = bad.explained_by(Some(("JETSTREAM_016", seat())));
-        bad = bad.explained_by(Some(("JETSTREAM_007", seat())));
+        bad = bad.related(Relation::LimitedBy, [seat()]);
     }
     bad
 }

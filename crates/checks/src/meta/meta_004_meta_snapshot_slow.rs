@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{JetStream, jetstream};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::logged;
 use crate::report::Severity;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&SLOW, &VERY_SLOW],
-    scan: scan::<MetaSnapshotSlow>().and_logs(logged::meta::slow_snapshot),
+    scan: scan::<MetaSnapshotSlow>().and_logs(logged::meta::slow_snapshot).finds(Trouble::DiskSlow),
     page: include_str!("meta_004_meta_snapshot_slow.md"),
     ..ON_META_GROUPS
 };

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{JetStream, jetstream};
 
 use super::meta_004_meta_snapshot_slow::SLOW;
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&ASSETS, &SLOW],
-    scan: scan::<MetaStateGrowth>(),
+    scan: scan::<MetaStateGrowth>().finds(Trouble::HighCount),
     page: include_str!("meta_005_meta_state_growth.md"),
     ..ON_META_GROUPS
 };

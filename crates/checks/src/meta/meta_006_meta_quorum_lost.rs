@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::JetStream;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Grouped, Judged, Lead, ON_META_GROUPS, RowCheck, SILENT_AFTER, Seen, quorum, scan,
 };
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&SILENT_AFTER],
-    scan: scan::<MetaQuorumLost>().and_logs(logged::meta::no_leader),
+    scan: scan::<MetaQuorumLost>().and_logs(logged::meta::no_leader).finds(Trouble::NoLeader),
     page: include_str!("meta_006_meta_quorum_lost.md"),
     ..ON_META_GROUPS
 };

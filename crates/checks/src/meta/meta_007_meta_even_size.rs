@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::tables::{JetStream, jetstream};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Verb};
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     title: "the meta group has an even number of peers",
     severity: Severity::Info,
     category: "Consistency",
-    scan: scan::<MetaEvenSize>(),
+    scan: scan::<MetaEvenSize>().finds(Trouble::Configuration).role(Role::Advice),
     page: include_str!("meta_007_meta_even_size.md"),
     ..ON_META_GROUPS
 };

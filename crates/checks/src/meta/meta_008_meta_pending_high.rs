@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{JetStream, jetstream, server};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&PENDING],
-    scan: scan::<MetaPendingHigh>(),
+    scan: scan::<MetaPendingHigh>().finds(Trouble::ApiBacklog),
     page: include_str!("meta_008_meta_pending_high.md"),
     ..ON_META_GROUPS
 };
@@ -80,7 +81,6 @@ impl RowCheck for MetaPendingHigh {
         Bad::new(Severity::Warning, claim, summary)
             .kind(kind)
             .facts(leader.facts(&[], &[server::JS_META_PENDING.declared()]))
-            .explained_by(Some(seen.quorum_lost()))
             .into()
     }
 }

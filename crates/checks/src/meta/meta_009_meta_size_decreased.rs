@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{JetStream, jetstream};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     title: "a peer was removed from the meta group",
     severity: Severity::Info,
     category: "Consistency",
-    scan: scan::<MetaSizeDecreased>(),
+    scan: scan::<MetaSizeDecreased>().finds(Trouble::PeerRemoval),
     page: include_str!("meta_009_meta_size_decreased.md"),
     ..ON_META_GROUPS
 };

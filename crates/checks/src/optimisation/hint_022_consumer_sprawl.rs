@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::tables::{Stream, consumer, jetstream, stream};
 
 use super::unused::{is_meant_to_run, last_delivery};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Gain, Judged, ON_STREAMS, Outcome, RowCheck, Seen, consumer_clock, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&CONSUMERS, &IDLE_AFTER],
-    scan: scan::<ConsumerSprawl>(),
+    scan: scan::<ConsumerSprawl>().finds(Trouble::ConsumerLeak).role(Role::Advice),
     page: include_str!("hint_022_consumer_sprawl.md"),
     ..ON_STREAMS
 };

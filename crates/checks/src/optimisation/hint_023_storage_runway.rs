@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::tables::{JetStream, Server, Stream, jetstream, s
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Judged, ON_SERVER_STREAMS, Outcome, Rise, Rising, RowCheck, Seen, how_to_shrink, scan,
 };
@@ -22,7 +23,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&HORIZON, &WINDOW],
-    scan: scan::<StorageRunway>(),
+    scan: scan::<StorageRunway>().finds(Trouble::StorageGrowth),
     page: include_str!("hint_023_storage_runway.md"),
     ..ON_SERVER_STREAMS
 };

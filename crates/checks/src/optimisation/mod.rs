@@ -59,8 +59,6 @@ mod reservation;
 mod unused;
 
 use crate::check::Check;
-use crate::report::Subject;
-use crate::subjects::account;
 
 /// The family.
 pub const CHECKS: &[&Check] = &[
@@ -118,8 +116,3 @@ pub const CHECKS: &[&Check] = &[
     &opt_sys_024_workqueue_discard_new_with_aggressive_consumer::CHECK,
     &opt_sys_026_raft_group_peer_count_mismatch::CHECK,
 ];
-
-/// The account of a stream or consumer.
-fn account_of(asset: &Subject) -> Subject {
-    account(&asset.named("account_id").unwrap_or_default().into())
-}

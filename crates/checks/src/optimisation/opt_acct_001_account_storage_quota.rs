@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use self::quotas::{Quota, quotas, streams};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, Level, ON_JETSTREAM_ACCOUNTS, Open, Outcome, RowCheck, Seen, scan};
 use crate::logged;
 use crate::report::Severity;
@@ -22,7 +23,11 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&NEAR, &FULL],
-    scan: scan::<AccountStorageQuota>().and_logs(logged::storage::quota_full),
+    scan: scan::<AccountStorageQuota>()
+        .and_logs(logged::storage::quota_full)
+        .finds(Trouble::AccountStorage)
+        .role(Role::Advice)
+        .marks("limit"),
     page: include_str!("opt_acct_001_account_storage_quota.md"),
     ..ON_JETSTREAM_ACCOUNTS
 };

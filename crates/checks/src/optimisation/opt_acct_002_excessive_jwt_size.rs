@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::tables::{
 };
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_ACCOUNTS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&SIZE, &SHARE],
-    scan: scan::<ExcessiveJwtSize>(),
+    scan: scan::<ExcessiveJwtSize>().finds(Trouble::Configuration).role(Role::Advice),
     page: include_str!("opt_acct_002_excessive_jwt_size.md"),
     ..ON_ACCOUNTS
 };

@@ -8,6 +8,7 @@ use smol_str::SmolStr;
 
 use super::balance::{Members, SETTLE_AFTER, is_hot};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Hidden, Judged, ON_SERVER_STREAMS, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&FACTOR, &LEAST, &SETTLE_AFTER],
-    scan: scan::<UnevenLeaderDistribution>(),
+    scan: scan::<UnevenLeaderDistribution>().finds(Trouble::LeaderSkew).role(Role::Advice),
     page: include_str!("opt_balance_001_uneven_leader_distribution.md"),
     ..ON_SERVER_STREAMS
 };

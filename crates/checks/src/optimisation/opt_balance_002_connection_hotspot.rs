@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 
 use super::balance::{Members, SETTLE_AFTER, is_hot};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Judged, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&FACTOR, &LEAST, &SETTLE_AFTER],
-    scan: scan::<ConnectionHotspot>(),
+    scan: scan::<ConnectionHotspot>().finds(Trouble::ConnectionSkew).role(Role::Advice),
     page: include_str!("opt_balance_002_connection_hotspot.md"),
     ..ON_SERVERS
 };

@@ -6,8 +6,9 @@ use nats_hindsight_snapshot::Endpoint;
 
 use super::balance::{Members, SETTLE_AFTER, is_hot};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Hidden, Judged, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 use crate::words::number;
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     category: "Saturation",
     required: &[&[Endpoint::VARZ], &[Endpoint::ROUTEZ]],
     thresholds: &[&FACTOR, &LEAST, &SETTLE_AFTER],
-    scan: scan::<SubscriptionHotspot>(),
+    scan: scan::<SubscriptionHotspot>().finds(Trouble::SubscriptionSkew).role(Role::Advice),
     page: include_str!("opt_balance_003_subscription_hotspot.md"),
     ..ON_SERVERS
 };
@@ -57,8 +58,7 @@ impl RowCheck for SubscriptionHotspot {
             .text(", and spread them or use wildcards");
         let claim = Claim::new(Verb::HAVE, "far more subscriptions than its peers", step)
             .run(Command::new("nats server report connections --host={server} --sort=subs"))
-            .detail(format!("{}, against an average of {}", number(own), number(average)))
-            .explained_by("OPT_BALANCE_002", Subject::clone(seen.subject()));
+            .detail(format!("{}, against an average of {}", number(own), number(average)));
         members.finding(claim, &members.values(own_subscriptions)?).into()
     }
 }

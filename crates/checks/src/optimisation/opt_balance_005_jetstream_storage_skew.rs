@@ -5,8 +5,9 @@ use nats_hindsight_model::rows::tables::{Server, server};
 
 use super::balance::{Members, SETTLE_AFTER, is_hot};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Judged, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 use crate::words::bytes;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&FACTOR, &LEAST, &SETTLE_AFTER],
-    scan: scan::<JetstreamStorageSkew>(),
+    scan: scan::<JetstreamStorageSkew>().finds(Trouble::StorageSkew).role(Role::Advice),
     page: include_str!("opt_balance_005_jetstream_storage_skew.md"),
     ..ON_SERVERS
 };
@@ -53,8 +54,7 @@ impl RowCheck for JetstreamStorageSkew {
             .text(", and move some to other servers");
         let claim = Claim::new(Verb::HAVE, "far more JetStream data than its peers", step)
             .run(Command::new("nats server report jetstream"))
-            .detail(format!("{}, against an average of {}", bytes(own), bytes(average)))
-            .explained_by("OPT_BALANCE_008", Subject::clone(seen.subject()));
+            .detail(format!("{}, against an average of {}", bytes(own), bytes(average)));
         members.finding(claim, &members.values(storage)?).into()
     }
 }

@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::tables::{AccountCounters, account::counters};
 
 use super::balance::SETTLE_AFTER;
 use crate::check::Check;
+use crate::internal::{Relation, Role, Trouble};
 use crate::kit::{Bad, Counted, Judged, ON_ACCOUNT_TRAFFIC, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
@@ -20,7 +21,9 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&SHARE, &LEAST, &SETTLE_AFTER],
-    scan: scan::<AccountConnectionConcentration>(),
+    scan: scan::<AccountConnectionConcentration>()
+        .finds(Trouble::ConnectionSkew)
+        .role(Role::Advice),
     page: include_str!("opt_balance_006_account_connection_concentration.md"),
     ..ON_ACCOUNT_TRAFFIC
 };
@@ -74,7 +77,7 @@ impl RowCheck for AccountConnectionConcentration {
         let claim = Claim::new(Verb::HAVE, "most of its connections on one server", step)
             .run(Command::new("nats server report connections --account={account_id}"))
             .detail(Phrase::from(format!("{} of {} on ", number(most), number(all))).name(&server))
-            .explained_by("OPT_BALANCE_002", attendance.seat(&server));
+            .related(Relation::RunsOn, [attendance.seat(&server)]);
         Bad::of(Severity::Info, claim)
             .columns(Vec::new())
             .detail("server", server.as_str())

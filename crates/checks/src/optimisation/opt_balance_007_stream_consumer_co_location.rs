@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, consumer, stream};
 
 use crate::check::Check;
+use crate::internal::{Relation, Role, Trouble};
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&CONSUMERS],
-    scan: scan::<StreamConsumerCoLocation>(),
+    scan: scan::<StreamConsumerCoLocation>().finds(Trouble::LeaderSkew).role(Role::Advice),
     page: include_str!("opt_balance_007_stream_consumer_co_location.md"),
     ..ON_STREAMS
 };
@@ -63,7 +64,7 @@ impl RowCheck for StreamConsumerCoLocation {
         let claim = Claim::new(Verb::HAVE, "most of its consumer leaders on its own leader", step)
             .run(Command::new("nats consumer report {stream}"))
             .detail(Phrase::from(format!("{} of {} on ", number(led), number(all))).name(&leader))
-            .explained_by("OPT_BALANCE_001", stream.attendance().seat(&leader));
+            .related(Relation::RunsOn, [stream.attendance().seat(&leader)]);
         Bad::of(Severity::Info, claim).detail("led", led).detail("replicated", all).into()
     }
 }

@@ -10,8 +10,9 @@ use smol_str::SmolStr;
 
 use super::balance::{Members, SETTLE_AFTER};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, Level, ON_SERVERS, Open, Outcome, RowCheck, Seen, Storage, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
@@ -23,7 +24,9 @@ pub(super) static CHECK: Check = Check {
     category: "Saturation",
     enriching: &[Endpoint::STATSZ, Endpoint::ROUTEZ, Endpoint::EVENTS, Endpoint::JSZ],
     thresholds: &[&NEAR, &ROOM, &SETTLE_AFTER],
-    scan: scan::<JetstreamStorageSaturationWithSkew>(),
+    scan: scan::<JetstreamStorageSaturationWithSkew>()
+        .finds(Trouble::StorageHotspot)
+        .role(Role::Advice),
     page: include_str!("opt_balance_008_jetstream_storage_saturation_with_skew.md"),
     ..ON_SERVERS
 };
@@ -76,13 +79,10 @@ impl RowCheck for JetstreamStorageSaturationWithSkew {
         let largest: Vec<&str> = streams.iter().take(3).map(|(_, name)| name.as_str()).collect();
         let step =
             Phrase::from("move the largest streams of ").subject().text(" to ").names(&roomy);
-        let own_subject = || Subject::clone(seen.subject());
         let claim =
             Claim::new(Verb::BE, "nearly out of JetStream storage while peers have room", step)
                 .run(Command::new("nats server report jetstream"))
-                .detail(own.in_words("bytes"))
-                .explained_by("JETSTREAM_016", own_subject())
-                .explained_by("SERVER_019", own_subject());
+                .detail(own.in_words("bytes"));
         let bad = Bad::of(Severity::Warning, claim).detail("largest", largest);
         seen.unless_bounded(Storage::File, bad).into()
     }

@@ -5,8 +5,9 @@ use nats_hindsight_model::rows::tables::{Consumer, Stream, consumer, jetstream, 
 
 use super::unused::is_unwritten;
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Gain, Judged, ON_STREAMS, Outcome, RowCheck, Seen, idle_ms, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&IDLE_AFTER],
-    scan: scan::<OverReplicatedInactiveStream>(),
+    scan: scan::<OverReplicatedInactiveStream>().finds(Trouble::StreamDesign).role(Role::Advice),
     page: include_str!("opt_cost_001_over_replicated_inactive_stream.md"),
     ..ON_STREAMS
 };
@@ -60,8 +61,7 @@ impl RowCheck for OverReplicatedInactiveStream {
             .text(" must be kept, back it up and reduce it to one replica. It is then offline whenever that server is, and is lost with its storage");
         let claim = Claim::new(Verb::HAVE, format!("{replicas} replicas without traffic"), step)
             .run(Command::new("nats stream info {stream}"))
-            .together("replicas without traffic")
-            .explained_by("OPT_IDLE_002", Subject::clone(stream.subject()));
+            .together("replicas without traffic");
         Bad::of(Severity::Info, claim)
             .gain(row.get(stream::BYTES)?.saturating_mul(replicas - 1), Gain::Bytes)
             .into()

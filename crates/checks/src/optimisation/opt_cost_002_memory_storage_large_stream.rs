@@ -4,8 +4,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Gain, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan, stored_bytes};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 use crate::words::bytes;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&SIZE],
-    scan: scan::<MemoryStorageLargeStream>(),
+    scan: scan::<MemoryStorageLargeStream>().finds(Trouble::StreamDesign).role(Role::Advice),
     page: include_str!("opt_cost_002_memory_storage_large_stream.md"),
     ..ON_STREAMS
 };
@@ -51,8 +52,7 @@ impl RowCheck for MemoryStorageLargeStream {
         let claim = Claim::new(Verb::BE, "large for memory storage", step)
             .run(Command::new("nats stream info {stream}"))
             .then("if not, copy it into a new stream with file storage. The storage type cannot be edited, and deleting the stream loses its messages and consumers")
-            .detail(format!("{}{risk}", bytes(size)))
-            .explained_by("OPT_IDLE_002", Subject::clone(stream.subject()));
+            .detail(format!("{}{risk}", bytes(size)));
         Bad::of(Severity::Info, claim).gain(stored_bytes(&row)?, Gain::Memory).into()
     }
 }

@@ -6,6 +6,7 @@ use nats_hindsight_snapshot::Endpoint;
 
 use super::reservation::{self, PROMISED, USED};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Judged, ON_SERVERS, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::Judging;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     category: "Consistency",
     enriching: &[Endpoint::STATSZ, Endpoint::ROUTEZ, Endpoint::EVENTS, Endpoint::JSZ],
     thresholds: &[&PROMISED, &USED],
-    scan: scan::<WastedJetstreamMemoryReservation>(),
+    scan: scan::<WastedJetstreamMemoryReservation>().finds(Trouble::Waste).role(Role::Advice),
     page: include_str!("opt_cost_003_wasted_jetstream_memory_reservation.md"),
     ..ON_SERVERS
 };

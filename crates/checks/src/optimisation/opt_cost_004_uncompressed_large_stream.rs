@@ -5,8 +5,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 use crate::words::bytes;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&SIZE],
-    scan: scan::<UncompressedLargeStream>(),
+    scan: scan::<UncompressedLargeStream>().finds(Trouble::StreamDesign).role(Role::Advice),
     page: include_str!("opt_cost_004_uncompressed_large_stream.md"),
     ..ON_STREAMS
 };
@@ -50,8 +51,7 @@ impl RowCheck for UncompressedLargeStream {
             .text(", and compare its disk usage and the CPU load");
         let claim = Claim::new(Verb::BE, "not compressed", step)
             .run(Command::new("nats stream edit {stream} --compression=s2 --dry-run"))
-            .detail(bytes(size))
-            .explained_by("OPT_IDLE_002", Subject::clone(stream.subject()));
+            .detail(bytes(size));
         Bad::of(Severity::Info, claim).into()
     }
 }

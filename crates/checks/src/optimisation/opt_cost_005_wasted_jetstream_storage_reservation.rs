@@ -6,6 +6,7 @@ use nats_hindsight_snapshot::Endpoint;
 
 use super::reservation::{self, PROMISED, USED};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Judged, ON_SERVERS, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::Judging;
@@ -18,7 +19,9 @@ pub(super) static CHECK: Check = Check {
     category: "Consistency",
     enriching: &[Endpoint::STATSZ, Endpoint::ROUTEZ, Endpoint::EVENTS, Endpoint::JSZ],
     thresholds: &[&PROMISED, &USED],
-    scan: scan::<WastedJetstreamStorageReservation>(),
+    scan: scan::<WastedJetstreamStorageReservation>()
+        .finds(Trouble::UnusedReservation)
+        .role(Role::Advice),
     page: include_str!("opt_cost_005_wasted_jetstream_storage_reservation.md"),
     ..ON_SERVERS
 };

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{
     Always, Bad, Gain, Hidden, Judged, ON_SERVER_STREAMS, Outcome, RowCheck, Seen, per_cluster,
     scan,
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Health",
     thresholds: &[&CPU, &CONNECTIONS, &WINDOW],
-    scan: scan::<UnderutilizedServer>(),
+    scan: scan::<UnderutilizedServer>().finds(Trouble::Waste).role(Role::Advice),
     page: include_str!("opt_idle_001_underutilized_server.md"),
     ..ON_SERVER_STREAMS
 };

@@ -6,8 +6,8 @@ use nats_hindsight_model::rows::tables::{
 };
 use nats_hindsight_model::rows::{Declared, Row};
 
-use super::account_of;
 use crate::check::Check;
+use crate::internal::{Relation, Role, Trouble};
 use crate::kit::{Bad, Gain, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan, stored_bytes};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
@@ -21,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Health",
     thresholds: &[&IDLE_AFTER],
-    scan: scan::<InactiveStream>(),
+    scan: scan::<InactiveStream>().finds(Trouble::Idle).role(Role::Advice),
     page: include_str!("opt_idle_002_inactive_stream.md"),
     ..ON_STREAMS
 };
@@ -98,9 +98,7 @@ fn idle(stream: &Seen<'_, Stream>, last: Timestamp, idle_ms: i64) -> Judged {
     let origins = Some(&mirror).filter(|name| !name.is_empty()).into_iter().chain(sources.iter());
     let origins = origins.filter_map(|name| stream.sibling(None, name));
     let origins = origins.map(|origin| Subject::clone(origin.subject()));
-    let claim = claim
-        .explained_by("OPT_IDLE_005", account_of(stream.subject()))
-        .explained_by_any("OPT_IDLE_002", origins);
+    let claim = claim.related(Relation::Origin, origins);
     let gain = stored_bytes(&stream.row()?)?;
     let since = last.strftime("%Y-%m-%d %H:%M:%S");
     let summary = format!(

@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream, stream};
 
 use super::unused::is_unwritten;
 use crate::check::Check;
+use crate::internal::{Relation, Role, Trouble};
 use crate::kit::{Bad, Gain, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, idle_ms, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&IDLE_AFTER],
-    scan: scan::<DrainedConsumer>(),
+    scan: scan::<DrainedConsumer>().finds(Trouble::Idle).role(Role::Advice),
     page: include_str!("opt_idle_004_drained_consumer.md"),
     ..ON_CONSUMERS
 };
@@ -62,8 +63,7 @@ impl RowCheck for DrainedConsumer {
         let claim = Claim::new(Verb::BE, "drained", step)
             .run(Command::new("nats consumer info {stream} {consumer}"))
             .detail("it has processed everything, and its stream gets no new messages")
-            .explained_by_any("HINT_022", seen.stream_subject())
-            .explained_by_any("OPT_IDLE_002", seen.stream_subject());
+            .related(Relation::Implicated, seen.stream_subject());
         Bad::of(Severity::Info, claim)
             .gain(1, Gain::Consumers)
             .facts(seen.stream_facts(&[stream::LAST_TS.declared()]))

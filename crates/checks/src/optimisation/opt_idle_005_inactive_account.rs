@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::{AccountCounters, account::counters, str
 use nats_hindsight_snapshot::Endpoint;
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{
     Bad, Gain, Judged, ON_ACCOUNT_TRAFFIC, Outcome, RowCheck, Seen, Still, scan, stored_bytes,
 };
@@ -29,7 +30,7 @@ pub(super) static CHECK: Check = Check {
         Endpoint::JSZ,
     ],
     thresholds: &[&IDLE_AFTER],
-    scan: scan::<InactiveAccount>(),
+    scan: scan::<InactiveAccount>().finds(Trouble::Idle).role(Role::Advice),
     page: include_str!("opt_idle_005_inactive_account.md"),
     ..ON_ACCOUNT_TRAFFIC
 };

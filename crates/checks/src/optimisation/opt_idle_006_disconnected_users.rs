@@ -10,6 +10,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::users::UserKey;
 
 use crate::check::{Check, Follow, Scan};
+use crate::internal::{Role, Trouble};
 use crate::kit::{Always, Bad, Judged, ON_USERS, Outcome, USER_COLUMNS, Users, report};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -24,7 +25,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&IDLE_AFTER],
-    scan: Scan::follow::<DisconnectedUsers>(),
+    scan: Scan::follow::<DisconnectedUsers>().finds(Trouble::Waste).role(Role::Advice),
     page: include_str!("opt_idle_006_disconnected_users.md"),
     ..ON_USERS
 };

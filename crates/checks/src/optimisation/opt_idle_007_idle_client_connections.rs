@@ -7,6 +7,7 @@ use nats_hindsight_model::rows::tables::{
 use nats_hindsight_snapshot::Endpoint;
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Gain, Hidden, Judged, Measured, ON_ACCOUNTS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     category: "Health",
     required: &[&[Endpoint::ACCOUNTZ_DETAIL], &[Endpoint::CONNZ]],
     thresholds: &[&LEAST, &IDLE_AFTER],
-    scan: scan::<IdleClientConnections>(),
+    scan: scan::<IdleClientConnections>().finds(Trouble::Waste).role(Role::Advice),
     page: include_str!("opt_idle_007_idle_client_connections.md"),
     ..ON_ACCOUNTS
 };

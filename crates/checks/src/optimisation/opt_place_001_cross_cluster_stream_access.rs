@@ -8,6 +8,7 @@ use nats_hindsight_snapshot::Endpoint;
 
 use super::placement::{RATE, Traffic, WINDOW, clients_by_cluster};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Counted, Gain, Judged, ON_ACCOUNT_TRAFFIC, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -22,7 +23,7 @@ pub(super) static CHECK: Check = Check {
     category: "Performance",
     required: &[&[Endpoint::ACCOUNT_STATZ], &[Endpoint::JSZ]],
     thresholds: &[&CLIENTS, &RATE, &WINDOW],
-    scan: scan::<CrossClusterStreamAccess>(),
+    scan: scan::<CrossClusterStreamAccess>().finds(Trouble::RemoteClients).role(Role::Advice),
     page: include_str!("opt_place_001_cross_cluster_stream_access.md"),
     ..ON_ACCOUNT_TRAFFIC
 };

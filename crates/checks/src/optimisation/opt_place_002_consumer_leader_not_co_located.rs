@@ -13,8 +13,9 @@ use nats_hindsight_snapshot::Endpoint;
 
 use super::placement::clients_by_cluster;
 use crate::check::{Check, Follow, Scan};
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Entries, Hidden, Judged, ON_ACCOUNT_TRAFFIC, Outcome, Seen, report};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 use crate::words::number;
@@ -28,7 +29,9 @@ pub(super) static CHECK: Check = Check {
     subject: "consumer",
     required: &[&[Endpoint::ACCOUNT_STATZ], &[Endpoint::JSZ]],
     thresholds: &[&CLIENTS],
-    scan: Scan::follow::<ConsumerLeaderNotCoLocated>(),
+    scan: Scan::follow::<ConsumerLeaderNotCoLocated>()
+        .finds(Trouble::RemoteClients)
+        .role(Role::Advice),
     page: include_str!("opt_place_002_consumer_leader_not_co_located.md"),
     ..ON_ACCOUNT_TRAFFIC
 };
@@ -97,16 +100,13 @@ fn judge(
         .text(" are in ")
         .name(cluster)
         .text(", mirror or move its stream there");
-    let owner = || Subject::clone(account.subject());
     let claim = Claim::new(Verb::BE, "far from most clients of its account", step)
         .run(Command::new("nats consumer info {stream} {consumer}"))
         .detail(
             Phrase::from(format!("{} of {} connections are in ", number(*most), number(all)))
                 .name(cluster),
         )
-        .concluded("no reply says which connections read from it")
-        .explained_by("OPT_PLACE_001", owner())
-        .explained_by("OPT_PLACE_003", owner());
+        .concluded("no reply says which connections read from it");
     let facts = seen.facts(&row, &[consumer::LEADER.declared()]);
     Bad::of(Severity::Info, claim)
         .detail("busiest", *cluster)

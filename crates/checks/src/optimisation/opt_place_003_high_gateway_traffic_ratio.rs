@@ -5,10 +5,11 @@ use nats_hindsight_model::rows::{Declared, KeptRow};
 
 use super::placement::{RATE, Traffic, WINDOW, clients_by_cluster};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{
     Bad, Counted, Gain, Hidden, Judged, ON_ACCOUNT_TRAFFIC, Outcome, RowCheck, Seen, scan,
 };
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 use crate::words::bytes;
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Performance",
     thresholds: &[&SHARE, &RATE, &WINDOW],
-    scan: scan::<HighGatewayTrafficRatio>(),
+    scan: scan::<HighGatewayTrafficRatio>().finds(Trouble::GatewayTraffic).role(Role::Advice),
     page: include_str!("opt_place_003_high_gateway_traffic_ratio.md"),
     ..ON_ACCOUNT_TRAFFIC
 };
@@ -69,8 +70,7 @@ impl RowCheck for HighGatewayTrafficRatio {
             step,
         )
         .run(Command::new("nats server account info {account_id}"))
-        .detail(format!("{} %, {}/s", grown.percent().min(100), bytes(grown.rate())))
-        .explained_by("OPT_PLACE_001", Subject::clone(seen.subject()));
+        .detail(format!("{} %, {}/s", grown.percent().min(100), bytes(grown.rate())));
         Bad::of(Severity::Info, claim)
             .gain(grown.rate(), Gain::Traffic)
             .columns(Vec::new())

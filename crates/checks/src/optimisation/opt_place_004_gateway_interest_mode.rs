@@ -9,6 +9,7 @@ use nats_hindsight_model::rows::tables::{
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Always, Bad, Judged, ON_GATEWAYS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Performance",
 
-    scan: scan::<GatewayInterestMode>(),
+    scan: scan::<GatewayInterestMode>().finds(Trouble::Configuration).role(Role::Advice),
     page: include_str!("opt_place_004_gateway_interest_mode.md"),
     ..ON_GATEWAYS
 };

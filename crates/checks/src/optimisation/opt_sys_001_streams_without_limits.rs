@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Account, Stream, stream};
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
+use crate::internal::{Relation, Role, Trouble};
 use crate::kit::{
     Bad, Gain, Grouped as _, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan, stored_bytes,
 };
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     title: "a stream has no retention limits",
     severity: Severity::Info,
     category: "Saturation",
-    scan: scan::<StreamsWithoutLimits>(),
+    scan: scan::<StreamsWithoutLimits>().finds(Trouble::NoLimits).role(Role::Advice),
     page: include_str!("opt_sys_001_streams_without_limits.md"),
     ..ON_STREAMS
 };
@@ -67,8 +68,8 @@ impl RowCheck for StreamsWithoutLimits {
         let claim = claim(is_queue)
             // An inactive stream does not grow, so limits are the lesser question.
             .same_as("OPT_IDLE_002")
-            .explained_by_any(
-                "HINT_023",
+            .related(
+                Relation::RunsOn,
                 Stream::members(stream).iter().map(|name| stream.attendance().seat(name)),
             );
         let until = until(&stream.row()?);

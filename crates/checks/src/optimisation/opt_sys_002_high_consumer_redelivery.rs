@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Consumer, consumer};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Always, Bad, Judged, ON_CONSUMERS, Open, Outcome, RowCheck, Seen, Share, scan};
 use crate::report::{Severity, Unit};
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Errors",
     thresholds: &[&SHARE, &LEAST],
-    scan: scan::<HighConsumerRedelivery>(),
+    scan: scan::<HighConsumerRedelivery>().finds(Trouble::Redelivery).role(Role::Advice),
     page: include_str!("opt_sys_002_high_consumer_redelivery.md"),
     ..ON_CONSUMERS
 };

@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{
     Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, SECOND_LOOK, Seen, idle_ms, is_idle,
     scan, unprocessed,
@@ -24,7 +25,10 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE],
-    scan: scan::<AckPendingBuildup>(),
+    scan: scan::<AckPendingBuildup>()
+        .finds(Trouble::ConsumerStalled)
+        .role(Role::Advice)
+        .marks("ack_pending"),
     page: include_str!("opt_sys_003_ack_pending_buildup.md"),
     ..ON_CONSUMERS
 };

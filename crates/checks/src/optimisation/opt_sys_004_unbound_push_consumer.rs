@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream, stream};
 
 use super::unused::{abandoned, is_meant_to_run, last_delivery};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Always, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, consumer_clock, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&ABSENT],
-    scan: scan::<UnboundPushConsumer>(),
+    scan: scan::<UnboundPushConsumer>().finds(Trouble::Idle).role(Role::Advice),
     page: include_str!("opt_sys_004_unbound_push_consumer.md"),
     ..ON_CONSUMERS
 };

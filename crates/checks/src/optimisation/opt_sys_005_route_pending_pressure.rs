@@ -12,6 +12,7 @@ use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
+use crate::internal::{Relation, Role, Trouble};
 use crate::kit::{Bad, Entries, Hidden, Judged, ON_SERVERS, Outcome, report};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
@@ -27,7 +28,7 @@ pub(super) static CHECK: Check = Check {
     category: "Performance",
     required: &[&[Endpoint::ROUTEZ]],
     thresholds: &[&PENDING],
-    scan: Scan::follow::<RoutePendingPressure>(),
+    scan: Scan::follow::<RoutePendingPressure>().finds(Trouble::LinkBacklog).role(Role::Advice),
     page: include_str!("opt_sys_005_route_pending_pressure.md"),
     ..ON_SERVERS
 };
@@ -145,7 +146,7 @@ fn finding(seat: &Subject, route: &Fullest, is_serious: bool) -> Judged {
     let claim = Claim::new(Verb::BE, "slow to read its routes", step)
         .run(Command::new("nats server report routes"))
         .detail(Phrase::from(format!("{} pending on ", bytes(route.pending))).name(&route.from))
-        .explained_by("HINT_001", seat.clone());
+        .related(Relation::MissingPeer, [seat.clone()]);
     let severity = if is_serious { Severity::Warning } else { Severity::Info };
     Bad::of(severity, claim)
         .detail("pending", route.pending)

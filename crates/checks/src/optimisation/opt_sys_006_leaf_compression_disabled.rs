@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Leaf, link::leaf};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_LEAFS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&FAR],
-    scan: scan::<LeafCompressionDisabled>(),
+    scan: scan::<LeafCompressionDisabled>().finds(Trouble::Configuration).role(Role::Advice),
     page: include_str!("opt_sys_006_leaf_compression_disabled.md"),
     ..ON_LEAFS
 };

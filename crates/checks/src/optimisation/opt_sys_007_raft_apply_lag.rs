@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_RAFT_GROUPS, Outcome, RowCheck, Seen, YOUNG, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&ENTRIES, &BEHIND, &YOUNG],
-    scan: scan::<RaftApplyLag>(),
+    scan: scan::<RaftApplyLag>().finds(Trouble::RaftSlow).role(Role::Advice),
     page: include_str!("opt_sys_007_raft_apply_lag.md"),
     ..ON_RAFT_GROUPS
 };

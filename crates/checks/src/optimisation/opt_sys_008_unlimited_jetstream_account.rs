@@ -4,8 +4,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Account, jetstream, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_JETSTREAM_ACCOUNTS, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
@@ -15,7 +16,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
 
-    scan: scan::<UnlimitedJetstreamAccount>(),
+    scan: scan::<UnlimitedJetstreamAccount>().finds(Trouble::NoLimits).role(Role::Advice),
     page: include_str!("opt_sys_008_unlimited_jetstream_account.md"),
     ..ON_JETSTREAM_ACCOUNTS
 };
@@ -54,8 +55,7 @@ impl RowCheck for UnlimitedJetstreamAccount {
             .text(", well above its usage: at the limit, publishes are rejected");
         let claim = Claim::new(Verb::HAVE, "no JetStream limits", step)
             .run(Command::new("nats server account info {account_id}"))
-            .detail("it can fill the storage of all tenants")
-            .explained_by("OPT_IDLE_005", Subject::clone(account.subject()));
+            .detail("it can fill the storage of all tenants");
         Bad::of(Severity::Info, claim).into()
     }
 }

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{RaftGroup, consumer, raft, raft::group, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Always, Bad, Judged, ON_RAFT_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&ELECTING],
-    scan: scan::<LeaderlessRaftGroup>(),
+    scan: scan::<LeaderlessRaftGroup>().finds(Trouble::LeaderUnknown).role(Role::Advice),
     page: include_str!("opt_sys_009_leaderless_raft_group.md"),
     ..ON_RAFT_GROUPS
 };
@@ -64,9 +65,7 @@ impl RowCheck for LeaderlessRaftGroup {
         )
         .run(Command::new("nats server report jetstream"));
         let claim =
-            ["JETSTREAM_008", "CONSUMER_003", "META_006"].into_iter().fold(claim, |claim, code| {
-                claim.same_as(code).explained_by(code, Subject::clone(seen.subject()))
-            });
+            ["JETSTREAM_008", "CONSUMER_003", "META_006"].into_iter().fold(claim, Claim::same_as);
         let facts = seen.members()?.flat_map(|(told, row)| told.facts(&row, &Self::COLUMNS[..2]));
         let bad = Bad::of(Severity::Critical, claim).columns(Vec::new()).facts(facts).since(since);
         // Such a group has an entry only if all servers listed their streams and consumers.

@@ -7,8 +7,9 @@ use nats_hindsight_model::rows::{Column, Declared, Row};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Always, Bad, Judged, ON_RAFT_GROUPS, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Judging, Phrase, Verb};
 use crate::words::quantity;
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&QUEUED],
-    scan: scan::<RaftIpqBackpressure>(),
+    scan: scan::<RaftIpqBackpressure>().finds(Trouble::RaftBacklog).role(Role::Advice),
     page: include_str!("opt_sys_010_raft_ipq_backpressure.md"),
     ..ON_RAFT_GROUPS
 };
@@ -77,8 +78,7 @@ impl RowCheck for RaftIpqBackpressure {
             .text(", and whether publishers wait for their acks");
         let claim = Claim::new(Verb::HAVE, "Raft backpressure", step)
             .run(seen.report())
-            .detail(Phrase::from("on ").name(told.server()).text(&why))
-            .explained_by("OPT_SYS_007", Subject::clone(seen.subject()));
+            .detail(Phrase::from("on ").name(told.server()).text(&why));
         Bad::of(Severity::Warning, claim)
             .columns(Vec::new())
             .facts(told.facts(&row, &Self::COLUMNS[..5]))

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::tables::{AccountDetail, account::detail};
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Hidden, Judged, ON_ACCOUNTS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&TAKERS],
-    scan: scan::<SubscriptionFanoutAnomaly>(),
+    scan: scan::<SubscriptionFanoutAnomaly>().finds(Trouble::HighCount).role(Role::Advice),
     page: include_str!("opt_sys_011_subscription_fanout_anomaly.md"),
     ..ON_ACCOUNTS
 };

@@ -8,6 +8,7 @@ use nats_hindsight_model::rows::tables::{AccountDetail, account::detail};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_ACCOUNTS, Outcome, RowCheck, Seen, scan};
 use crate::report::{Severity, Unit};
 use crate::settings::Threshold;
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Errors",
     thresholds: &[&RATE],
-    scan: scan::<SubscriptionChurn>(),
+    scan: scan::<SubscriptionChurn>().finds(Trouble::HighCount).role(Role::Advice),
     page: include_str!("opt_sys_012_subscription_churn.md"),
     ..ON_ACCOUNTS
 };

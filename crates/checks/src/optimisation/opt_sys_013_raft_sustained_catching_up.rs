@@ -4,8 +4,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{RaftGroup, consumer, raft, raft::group, stream};
 
 use crate::check::Check;
+use crate::internal::{Relation, Role, Trouble};
 use crate::kit::{Always, Bad, Judged, ON_RAFT_GROUPS, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Judging, Phrase, Verb, millis_between};
 use crate::words::{no_less_than, quantity};
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&LASTING],
-    scan: scan::<RaftSustainedCatchingUp>(),
+    scan: scan::<RaftSustainedCatchingUp>().finds(Trouble::RaftBacklog).role(Role::Advice),
     page: include_str!("opt_sys_013_raft_sustained_catching_up.md"),
     ..ON_RAFT_GROUPS
 };
@@ -73,8 +74,7 @@ impl RowCheck for RaftSustainedCatchingUp {
         let claim = Claim::new(Verb::HAVE, "a replica that is catching up", step)
             .run(seen.report())
             .detail(Phrase::from("on ").name(told.server()).text(&detail))
-            .explained_by("OPT_SYS_007", Subject::clone(seen.subject()))
-            .explained_by("SERVER_008", seen.attendance().seat(told.server()));
+            .related(Relation::RunsOn, [seen.attendance().seat(told.server())]);
         Bad::of(if is_gaining { Severity::Info } else { Severity::Warning }, claim)
             .columns(Vec::new())
             .facts(told.facts(&row, &Self::COLUMNS[..2]))

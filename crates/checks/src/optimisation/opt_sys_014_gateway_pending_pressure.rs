@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{OutboundGateway, link::gateways, link::outbound};
 
 use crate::check::Check;
+use crate::internal::{Relation, Role, Trouble};
 use crate::kit::{Bad, Judged, ON_GATEWAYS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&PENDING],
-    scan: scan::<GatewayPendingPressure>(),
+    scan: scan::<GatewayPendingPressure>().finds(Trouble::LinkBacklog).role(Role::Advice),
     page: include_str!("opt_sys_014_gateway_pending_pressure.md"),
     ..ON_GATEWAYS
 };
@@ -60,7 +61,7 @@ impl RowCheck for GatewayPendingPressure {
         let claim = Claim::new(Verb::BE, "backed up", step)
             .run(Command::new("nats server report gateways"))
             .detail(Phrase::from(format!("{} pending on ", bytes(pending))).name(link.server))
-            .explained_by_any("HINT_001", lost);
+            .related(Relation::MissingPeer, lost);
         let severity = if is_lasting || pending >= DEFAULT_MAX_PENDING / 10 {
             Severity::Warning
         } else {

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Consumer, consumer};
 
 use crate::check::Check;
+use crate::internal::{Relation, Role, Trouble};
 use crate::kit::{Bad, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Errors",
     thresholds: &[&BEHIND],
-    scan: scan::<ConsumerAckFloorDivergence>(),
+    scan: scan::<ConsumerAckFloorDivergence>().finds(Trouble::AckFloorStuck).role(Role::Advice),
     page: include_str!("opt_sys_015_consumer_ack_floor_divergence.md"),
     ..ON_CONSUMERS
 };
@@ -77,7 +78,7 @@ impl RowCheck for ConsumerAckFloorDivergence {
             let detail =
                 format!("{message} reached max_deliver, {later} later ones are acknowledged");
             let claim =
-                stuck(floor).detail(detail).explained_by_any("HINT_021", seen.stream_subject());
+                stuck(floor).detail(detail).related(Relation::Implicated, seen.stream_subject());
             Bad::of(Severity::Warning, claim).kind("given_up")
         } else if keeps_failing {
             let detail = format!("{message} is never acknowledged, {later} later ones are");

@@ -5,8 +5,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Performance",
 
-    scan: scan::<DirectGetsDisabled>(),
+    scan: scan::<DirectGetsDisabled>().finds(Trouble::StreamDesign).role(Role::Advice),
     page: include_str!("opt_sys_016_direct_gets_disabled.md"),
     ..ON_STREAMS
 };
@@ -54,8 +55,7 @@ impl RowCheck for DirectGetsDisabled {
             .text(", unless readers must see their own writes at once");
         let claim = Claim::new(Verb::HAVE, "direct gets disabled", step)
             .run(Command::new("nats stream edit {stream} --allow-direct --dry-run"))
-            .detail("every get goes through the JetStream API of the leader")
-            .explained_by("OPT_IDLE_002", Subject::clone(stream.subject()));
+            .detail("every get goes through the JetStream API of the leader");
         Bad::of(Severity::Info, claim).into()
     }
 }

@@ -8,6 +8,7 @@ use nats_hindsight_snapshot::Endpoint;
 use serde_json::json;
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -22,7 +23,9 @@ pub(super) static CHECK: Check = Check {
     category: "Performance",
     required: &[&[Endpoint::VARZ], &[Endpoint::LEAFZ]],
     thresholds: &[&LEAFS, &CPU],
-    scan: scan::<LeafnodeAutoCompressionWithHighCount>(),
+    scan: scan::<LeafnodeAutoCompressionWithHighCount>()
+        .finds(Trouble::Configuration)
+        .role(Role::Advice),
     page: include_str!("opt_sys_017_leafnode_auto_compression_with_high_count.md"),
     ..ON_SERVERS
 };

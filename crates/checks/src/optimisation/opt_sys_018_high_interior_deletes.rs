@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::jetstream::interior_deletes;
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, how_to_shrink, scan};
 use crate::report::Severity;
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&DELETES],
-    scan: scan::<HighInteriorDeletes>(),
+    scan: scan::<HighInteriorDeletes>().finds(Trouble::HighCount).role(Role::Advice),
     page: include_str!("opt_sys_018_high_interior_deletes.md"),
     ..ON_STREAMS
 };

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{JetStream, Stream, jetstream, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&IDS],
-    scan: scan::<LargeDeduplicationWindow>(),
+    scan: scan::<LargeDeduplicationWindow>().finds(Trouble::Configuration).role(Role::Advice),
     page: include_str!("opt_sys_019_large_deduplication_window.md"),
     ..ON_STREAMS
 };

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, Rising, RowCheck, Seen, how_to_shrink, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Saturation",
     thresholds: &[&WINDOW, &LEAST, &SHARE],
-    scan: scan::<KvWithoutMaxAge>(),
+    scan: scan::<KvWithoutMaxAge>().finds(Trouble::HighCount).role(Role::Advice),
     page: include_str!("opt_sys_020_kv_without_max_age.md"),
     ..ON_STREAMS
 };

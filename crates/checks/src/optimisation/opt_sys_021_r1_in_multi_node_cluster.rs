@@ -5,8 +5,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{JetStream, Stream, jetstream, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Gain, Grouped, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Health",
 
-    scan: scan::<R1InMultiNodeCluster>(),
+    scan: scan::<R1InMultiNodeCluster>().finds(Trouble::StreamDesign).role(Role::Advice),
     page: include_str!("opt_sys_021_r1_in_multi_node_cluster.md"),
     ..ON_STREAMS
 };
@@ -80,10 +81,7 @@ impl RowCheck for R1InMultiNodeCluster {
             )
             .kind("only_one")
         } else {
-            Bad::of(
-                Severity::Info,
-                claim.explained_by("OPT_IDLE_002", Subject::clone(stream.subject())),
-            )
+            Bad::of(Severity::Info, claim)
         };
         bad.columns(Self::COLUMNS[..CITED].to_vec())
             .gain(row.get(stream::BYTES)?, Gain::AtRisk)

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{AccountDetail, account::detail};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Hidden, Judged, ON_ACCOUNTS, Outcome, Rising, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Errors",
     thresholds: &[&WINDOW, &LEAST, &SHARE],
-    scan: scan::<SubscriptionCountGrowth>(),
+    scan: scan::<SubscriptionCountGrowth>().finds(Trouble::HighCount).role(Role::Advice),
     page: include_str!("opt_sys_022_subscription_count_growth.md"),
     ..ON_ACCOUNTS
 };

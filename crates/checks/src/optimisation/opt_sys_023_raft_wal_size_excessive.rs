@@ -4,8 +4,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{RaftGroup, consumer, raft, raft::group, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Always, Bad, Judged, ON_RAFT_GROUPS, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Judging, Phrase, Verb};
 use crate::words::bytes;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SIZE],
-    scan: scan::<RaftWalSizeExcessive>(),
+    scan: scan::<RaftWalSizeExcessive>().finds(Trouble::RaftBacklog).role(Role::Advice),
     page: include_str!("opt_sys_023_raft_wal_size_excessive.md"),
     ..ON_RAFT_GROUPS
 };
@@ -51,8 +52,7 @@ impl RowCheck for RaftWalSizeExcessive {
             .text(" for \"Failed to install snapshot\"");
         let claim = Claim::new(Verb::HAVE, "a very large Raft log", step)
             .run(seen.report())
-            .detail(Phrase::from("on ").name(told.server()).text(&format!(", {}", bytes(size))))
-            .explained_by("OPT_SYS_007", Subject::clone(seen.subject()));
+            .detail(Phrase::from("on ").name(told.server()).text(&format!(", {}", bytes(size))));
         Bad::of(Severity::Warning, claim)
             .columns(Vec::new())
             .facts(told.facts(&row, &Self::COLUMNS[..1]))

@@ -4,8 +4,9 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, consumer, stream};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
 
@@ -16,7 +17,9 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&SHORT],
-    scan: scan::<WorkqueueDiscardNewWithAggressiveConsumer>(),
+    scan: scan::<WorkqueueDiscardNewWithAggressiveConsumer>()
+        .finds(Trouble::AckFloorStuck)
+        .role(Role::Advice),
     page: include_str!("opt_sys_024_workqueue_discard_new_with_aggressive_consumer.md"),
     ..ON_STREAMS
 };
@@ -74,8 +77,7 @@ impl RowCheck for WorkqueueDiscardNewWithAggressiveConsumer {
             step,
         )
         .run(Command::new("nats consumer report {stream}"))
-        .detail(Phrase::from("max_deliver or a short ack_wait on ").names(&names))
-        .explained_by("HINT_021", Subject::clone(stream.subject()));
+        .detail(Phrase::from("max_deliver or a short ack_wait on ").names(&names));
         Bad::of(Severity::Info, claim).facts(facts).into()
     }
 }

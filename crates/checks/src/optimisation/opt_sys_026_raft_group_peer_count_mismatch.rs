@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{RaftGroup, consumer, raft, raft::group, stream};
 
 use crate::check::Check;
+use crate::internal::{Relation, Role, Trouble};
 use crate::kit::{Always, Bad, Hidden, Judged, ON_RAFT_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Consistency",
     thresholds: &[&MOVING],
-    scan: scan::<RaftGroupPeerCountMismatch>(),
+    scan: scan::<RaftGroupPeerCountMismatch>().finds(Trouble::ReplicaCount).role(Role::Advice),
     page: include_str!("opt_sys_026_raft_group_peer_count_mismatch.md"),
     ..ON_RAFT_GROUPS
 };
@@ -51,7 +52,7 @@ impl RowCheck for RaftGroupPeerCountMismatch {
         let claim = Claim::new(Verb::HAVE, "more Raft peers than replicas", step)
             .run(seen.report())
             .detail(format!("{size} peers for {}", quantity(replicas, "replica", "replicas")))
-            .explained_by_any("HINT_001", lost.iter().flat_map(Hidden::by).cloned());
+            .related(Relation::MissingPeer, lost.iter().flat_map(Hidden::by).cloned());
         Bad::of(Severity::Warning, claim)
             .columns(Vec::new())
             .facts(told.facts(&row, &Self::COLUMNS[..1]))

@@ -7,7 +7,7 @@ use nats_hindsight_model::rows::tables::{
     Consumer, JetStream, Stream, consumer, jetstream, stream,
 };
 
-use super::account_of;
+use crate::internal::Relation;
 use crate::kit::{Bad, Gain, Hidden, Seen, unprocessed};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Phrase, Verb, millis_between};
@@ -57,11 +57,9 @@ pub(super) fn abandoned(
         return Ok(Bad::of(Severity::Warning, claim).since(since).gain(held, Gain::Bytes));
     }
     let name = seen.subject().short_name();
-    let claim = claim
-        .explained_by_any("HINT_022", seen.stream_subject().filter(|_| family(name) != name))
-        .explained_by_any("OPT_IDLE_002", seen.stream_subject());
-    Ok(Bad::of(Severity::Info, claim.explained_by("OPT_IDLE_005", account_of(seen.subject())))
-        .since(since))
+    let claim =
+        claim.related(Relation::Implicated, seen.stream_subject().filter(|_| family(name) != name));
+    Ok(Bad::of(Severity::Info, claim).since(since))
 }
 
 /// What to do about a consumer without a client, and what deleting it would lose.

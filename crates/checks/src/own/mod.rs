@@ -2,6 +2,7 @@
 //!
 //! They are judged, explained and tested like the built-in checks, and are part of the digest of the rules.
 
+mod class;
 mod condition;
 mod line;
 mod rows;
@@ -17,6 +18,8 @@ use nats_hindsight_model::rows::{Declared, TableKind};
 use nats_hindsight_verdict::suggest;
 use serde::Deserialize;
 
+#[doc(hidden)]
+pub use self::class::Classification;
 use self::condition::Condition;
 use self::wording::Wording;
 use crate::check::Check;
@@ -96,6 +99,7 @@ impl Rule {
 #[doc(hidden)]
 pub fn check(
     declared: &Declaration,
+    class: &Classification,
     known: &dyn Fn(&str) -> Option<&'static Check>,
 ) -> Result<&'static Check, Mistake> {
     let wrong = |field: &'static str, why: String| Err(Mistake { field, at: None, why });
@@ -131,7 +135,7 @@ pub fn check(
         title: leaked(&declared.title),
         severity: declared.severity,
         category: "Own",
-        scan: rows::judging_by(of_table.scan, columns, rule),
+        scan: class.apply(rows::judging_by(of_table.scan, columns, rule))?,
         page: leaked(&page(declared)),
         ..of_table
     };

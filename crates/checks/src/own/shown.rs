@@ -1,6 +1,6 @@
 //! The value of a column in a sentence or in a command.
 
-use nats_hindsight_model::rows::{Cell, Declared};
+use nats_hindsight_model::rows::{Cell, ColumnUnit, Declared};
 
 use crate::report::{Amount, Phrase, Unit, rfc3339};
 use crate::words;
@@ -44,17 +44,12 @@ pub(super) fn argument(cell: &Cell) -> Option<String> {
     }
 }
 
-/// A column declares its unit only in its description.
-fn unit(column: &Declared) -> Unit {
-    let doc = column.doc.to_lowercase();
-    if doc.contains("nanoseconds") {
-        Unit::Nanoseconds
-    } else if doc.contains("percent") {
-        Unit::Percent
-    } else if doc.contains("bytes") {
-        Unit::Bytes
-    } else {
-        Unit::Count
+const fn unit(column: &Declared) -> Unit {
+    match column.unit() {
+        ColumnUnit::Count => Unit::Count,
+        ColumnUnit::Bytes => Unit::Bytes,
+        ColumnUnit::Nanoseconds => Unit::Nanoseconds,
+        ColumnUnit::Percent => Unit::Percent,
     }
 }
 

@@ -9,6 +9,24 @@ use smol_str::SmolStr;
 use crate::report::{Evidence, Severity, rfc3339};
 use crate::verdict::{Claim, Command, Phrase, Verb};
 
+/// The reasons that no object writes, so that an operator would not recognize them.
+const OWN_REASONS: &[&str] = &[
+    "Exited",
+    "LivenessProbe",
+    "NodeNotReady",
+    "NotConnected",
+    "NotReady",
+    "Partition",
+    "Paused",
+    "Recreated",
+    "Replaced",
+    "ScaledDown",
+    "ScaledToZero",
+    "SeveralWorkloads",
+    "StartupProbe",
+    "TagMoved",
+];
+
 pub(super) struct Cause<'a> {
     pub(super) workload: &'a Workload,
     /// The name of the pod, if it is about one.
@@ -78,9 +96,20 @@ impl<'a> Cause<'a> {
         what: &str,
     ) -> Observed {
         let (details, sure) = (self.details(), "the status of the objects shows it");
-        let claim =
-            Claim::new(verb, what, "").because(self.says, self.remedy.saying(what).proven(sure));
+        let claim = self
+            .explaining(Claim::new(verb, what, ""), self.remedy.clone().saying(what).proven(sure));
         Observed { kind, severity, claim, details, evidence: self.evidence }
+    }
+
+    /// A claim with this as its cause.
+    pub(super) fn explaining(&self, claim: Claim, remedy: Claim) -> Claim {
+        let mut claim = claim.because(self.says.clone(), remedy);
+        let known = claim.circumstances_mut();
+        known.lost_node.clone_from(&self.lost_node);
+        if !OWN_REASONS.contains(&self.reason.as_str()) {
+            known.reason = Some(self.reason.clone());
+        }
+        claim
     }
 
     pub(super) fn key(&self) -> EndKey {

@@ -1,101 +1,35 @@
-//! Gives findings the cause that Kubernetes objects show. Their verdicts, severities and times stay as they are.
+//! Finds the cause that Kubernetes objects show for a symptom in NATS.
 
-use jiff::Timestamp;
 use nats_hindsight_model::platform::{Joined, Kind, Pod, Process, Seat, Sure, Workload, is_run_of};
-use nats_hindsight_verdict::platform::{EndKey, KUBERNETES};
 
 use super::cause::{Cause, pod_named, remedy, workload_named};
-use super::ends::{self, EXITED, GRACE, SLACK};
+use super::ends::{self, SLACK};
+use super::explanation::{Brackets, Symptom};
 use super::kubectl::{cite, on_pod, on_workload};
 use super::{rollouts, states, waits};
-use crate::report::{Finding, Severity, Subject};
+use crate::internal::Trouble;
+use crate::report::Subject;
 use crate::verdict::Phrase;
 
-/// When a finding began.
-#[derive(Clone, Copy)]
-pub struct Brackets {
-    /// Its last good time, if there is one.
-    pub from: Option<Timestamp>,
-    /// Its first bad time.
-    pub to: Timestamp,
-    /// Whether it lasts in the epoch of the objects. Otherwise their present state says nothing about it.
-    pub lasts: bool,
-}
-
-impl Brackets {
-    /// A process is told to end some time before it stops answering.
-    fn holds(self, time: Option<Timestamp>) -> bool {
-        time.is_some_and(|time| {
-            time.duration_since(self.to) <= SLACK
-                && self.from.unwrap_or(self.to).duration_since(time) <= GRACE
-        })
-    }
-}
-
-/// What has explained a finding.
-pub struct Explained {
-    /// The full name of the workload.
-    pub workload: String,
-    /// The ends of containers that the finding already accounts for.
-    pub ends: Vec<EndKey>,
-}
-
-/// Adds its cause to a finding, if the objects show one.
-pub fn explain(finding: &mut Finding, joined: &Joined, brackets: Brackets) -> Option<Explained> {
-    let (cause, sure) = cause(finding, joined, brackets)?;
-    let ends = ends::all(cause.workload).into_iter().filter(|end| {
-        matches!(finding.subject, Subject::Service { .. }) && brackets.holds(end.time)
-    });
-    let explained = Explained {
-        workload: cause.workload.full_name(),
-        ends: ends.map(|end| end.key()).chain([cause.key()]).collect(),
-    };
-    let (level, how) = sure.about();
-    let mut details = cause.details();
-    (details["sure"], details["joined"]) = (level.into(), how.into());
-    finding.details["platform"] = details;
-    if cause.is_held {
-        finding.details["stage"] = "held".into();
-    }
-    // A log, or a farewell of the server, says more than an exit code.
-    let is_known = finding.worst_severity == Severity::Info
-        || finding.evidence.iter().any(|fact| fact.endpoint == "LOG");
-    if finding.code != "HINT_007" && !(cause.reason == EXITED && is_known) {
-        let because = format!(
-            "the cause comes from {}, which is {how}",
-            if sure == Sure::Name || cause.pod.is_empty() { "a workload" } else { "a pod" }
-        );
-        let remedy = match level {
-            "proven" => cause.remedy.proven(because),
-            "concluded" => cause.remedy.concluded(because),
-            _ => cause.remedy.in_part(because),
-        };
-        finding.claim = finding.claim.clone().because(cause.says, remedy);
-        (finding.first_claim, finding.summary) = (None, String::new());
-    }
-    finding.evidence.extend(cause.evidence);
-    for fact in finding.evidence.iter_mut().filter(|fact| fact.endpoint == KUBERNETES) {
-        fact.epoch = joined.epoch;
-    }
-    Some(explained)
-}
-
-fn cause<'a>(
-    finding: &Finding,
+pub(super) fn cause<'a>(
+    symptom: &Symptom<'_>,
     joined: &'a Joined,
     brackets: Brackets,
 ) -> Option<(Cause<'a>, Sure)> {
-    match (finding.code, &finding.subject) {
-        ("SERVER_008" | "HINT_001" | "HINT_007", Subject::Server { cluster, server }) => {
+    match (symptom.trouble, symptom.subject) {
+        (
+            Trouble::Restart | Trouble::RestartLoop | Trouble::ServerDown | Trouble::MemoryLimit,
+            Subject::Server { cluster, server },
+        ) => {
             let (workload, seat) = joined.seat(cluster, server)?;
-            let cause = match finding.code {
-                "HINT_007" => limited(workload, &seat, finding),
-                "HINT_001" => lost((joined, workload), &seat, finding, brackets),
-                _ => ended(workload, &seat, finding, brackets),
+            let cause = match symptom.trouble {
+                Trouble::MemoryLimit => limited(workload, &seat, symptom),
+                Trouble::ServerDown => lost((joined, workload), &seat, symptom, brackets),
+                _ => ended(workload, &seat, symptom, brackets),
             };
             Some((cause?, seat.sure))
         }
-        ("SERVER_002", Subject::Cluster { cluster }) if brackets.lasts => {
+        (Trouble::MixedVersions, Subject::Cluster { cluster }) if brackets.lasts => {
             joined.workloads.iter().find_map(|workload| {
                 let sure = workload
                     .servers
@@ -108,7 +42,9 @@ fn cause<'a>(
                 Some((cause.or_else(|| moved(joined, workload))?, sure))
             })
         }
-        ("SERVICE_001", Subject::Service { account_id, service, .. }) if brackets.lasts => {
+        (Trouble::MixedVersions, Subject::Service { account_id, service, .. })
+            if brackets.lasts =>
+        {
             let all = joined.of_service(account_id, service);
             let own = |(workload, sure): &(&'a Workload, Sure)| {
                 Some((
@@ -118,7 +54,7 @@ fn cause<'a>(
             };
             all.iter().find_map(own).or_else(|| several(&all))
         }
-        ("SERVICE_002", Subject::Service { account_id, service, .. }) => {
+        (Trouble::ServiceDown, Subject::Service { account_id, service, .. }) => {
             let all = joined.of_service(account_id, service);
             let own = |(workload, sure): &(&'a Workload, Sure)| {
                 Some((down(joined, workload, brackets)?, *sure))
@@ -137,8 +73,9 @@ fn moved<'a>(joined: &Joined, workload: &'a Workload) -> Option<Cause<'a>> {
         .map(|it| it.cause)
 }
 
-fn limited<'a>(workload: &'a Workload, seat: &Seat, finding: &Finding) -> Option<Cause<'a>> {
-    let pod = workload.pod(&seat.pod).filter(|_| finding.details["limit_of"] == "container")?;
+fn limited<'a>(workload: &'a Workload, seat: &Seat, symptom: &Symptom<'_>) -> Option<Cause<'a>> {
+    let pod =
+        workload.pod(&seat.pod).filter(|_| symptom.claim.circumstances().kind == "container")?;
     let main = workload.main(pod)?;
     let cited = cite(
         "memory limit",
@@ -155,15 +92,14 @@ fn limited<'a>(workload: &'a Workload, seat: &Seat, finding: &Finding) -> Option
 /// The process whose end a finding is about.
 fn process_before<'a>(
     seat: &'a Seat,
-    finding: &Finding,
+    symptom: &Symptom<'_>,
     brackets: Brackets,
 ) -> Option<&'a Process> {
-    let stated: Option<Timestamp> =
-        finding.details["start_before"].as_str().and_then(|text| text.parse().ok());
+    let stated = symptom.claim.circumstances().previous_start;
     let is_before = |process: &&Process| match (stated, process.epochs) {
         (Some(start), _) => process.start == start,
-        (None, Some([first, _])) if finding.opened.moment.at.is_none() => {
-            first < finding.opened.moment.epoch
+        (None, Some([first, _])) if symptom.opened.moment.at.is_none() => {
+            first < symptom.opened.moment.epoch
         }
         _ => process.start < brackets.to && process.last.duration_since(brackets.to) <= SLACK,
     };
@@ -174,12 +110,11 @@ fn process_before<'a>(
 fn ended<'a>(
     workload: &'a Workload,
     seat: &Seat,
-    finding: &Finding,
+    symptom: &Symptom<'_>,
     brackets: Brackets,
 ) -> Option<Cause<'a>> {
-    let process = process_before(seat, finding, brackets);
-    let start: Option<Timestamp> =
-        finding.details["start"].as_str().and_then(|text| text.parse().ok());
+    let process = process_before(seat, symptom, brackets);
+    let start = symptom.claim.circumstances().start;
     let of_pod = |pod: &Pod| {
         let runs = &workload.main(pod)?.runs;
         let run = match (process, runs.as_slice()) {
@@ -194,7 +129,7 @@ fn ended<'a>(
         };
         // A server that only hung may have been ended much later, for another reason.
         run.finished.filter(|_| {
-            finding.closed.as_ref().is_none_or(|closed| {
+            symptom.closed.as_ref().is_none_or(|closed| {
                 process.and_then(|it| it.epochs).is_none_or(|[_, last]| last < closed.moment.epoch)
             })
         })?;
@@ -263,10 +198,10 @@ fn replaced<'a>(
 fn lost<'a>(
     (joined, workload): (&Joined, &'a Workload),
     seat: &Seat,
-    finding: &Finding,
+    symptom: &Symptom<'_>,
     brackets: Brackets,
 ) -> Option<Cause<'a>> {
-    let end = ended(workload, seat, finding, brackets);
+    let end = ended(workload, seat, symptom, brackets);
     if !brackets.lasts {
         return end;
     }

@@ -6,12 +6,13 @@
 //! | `states` | what keeps a pod from running, and the images that run |
 //! | `waits` | pods that wait for a node, a volume or a sidecar |
 //! | `rollouts` | why versions stay mixed |
-//! | `causes` | the cause of each finding that has one |
+//! | `causes`, `explanation` | the cause of what NATS shows, and what that adds to a finding |
 //! | `cause`, `kubectl` | its words, details, evidence and commands |
 
 mod cause;
 mod causes;
 mod ends;
+mod explanation;
 mod kubectl;
 mod platform_001_pod_not_running;
 mod platform_002_process_killed;
@@ -22,7 +23,7 @@ mod states;
 mod waits;
 
 #[doc(hidden)]
-pub use causes::{Brackets, Explained, explain};
+pub use explanation::{Brackets, Explanation, Symptom, explain};
 pub(crate) use states::memory_limit;
 
 use crate::check::Check;

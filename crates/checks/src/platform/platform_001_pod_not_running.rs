@@ -6,6 +6,7 @@ use nats_hindsight_verdict::platform::{Beside, Observed};
 use super::cause::Cause;
 use super::{ends, rollouts, states, waits};
 use crate::check::{Check, Scan};
+use crate::internal::{Relation, Trouble};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Verb, millis_between};
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     required: &[],
     enriching: &[],
     thresholds: &[&STARTING],
-    scan: Scan::only_platform(judge),
+    scan: Scan::only_platform(judge).finds(Trouble::PodNotRunning),
     page: include_str!("platform_001_pod_not_running.md"),
 };
 
@@ -98,7 +99,7 @@ fn not_started(workload: &Workload, beside: &Beside<'_>) -> Option<Observed> {
         found.claim = found
             .claim
             .clone()
-            .explained_by_any("PLATFORM_002", looping.take(1).find(is_killed).map(|_| own));
+            .related(Relation::Implicated, looping.take(1).find(is_killed).map(|_| own));
         found.details["pods"] = pods.into();
     }
     found

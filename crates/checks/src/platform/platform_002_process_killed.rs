@@ -6,6 +6,7 @@ use nats_hindsight_verdict::platform::{Beside, Observed};
 use super::cause::Cause;
 use super::ends;
 use crate::check::{Check, Scan};
+use crate::internal::Trouble;
 use crate::report::{Severity, rfc3339};
 use crate::settings::Threshold;
 use crate::verdict::{Verb, millis_between};
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     required: &[],
     enriching: &[],
     thresholds: &[&RECENT],
-    scan: Scan::only_platform(judge),
+    scan: Scan::only_platform(judge).finds(Trouble::ProcessKilled),
     page: include_str!("platform_002_process_killed.md"),
 };
 

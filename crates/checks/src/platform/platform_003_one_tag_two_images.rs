@@ -5,6 +5,7 @@ use nats_hindsight_verdict::platform::{Beside, Observed};
 
 use super::states::{Moved, moved_tag};
 use crate::check::{Check, Scan};
+use crate::internal::Trouble;
 use crate::report::Severity;
 use crate::verdict::Verb;
 
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     required: &[],
     enriching: &[],
     thresholds: &[],
-    scan: Scan::only_platform(judge),
+    scan: Scan::only_platform(judge).finds(Trouble::MixedImages),
     page: include_str!("platform_003_one_tag_two_images.md"),
 };
 

@@ -10,6 +10,7 @@ use super::cause::{Cause, pod_named, remedy, workload_named};
 use super::kubectl::{cite, on_pod, on_workload};
 use super::states::live;
 use crate::check::{Check, Scan};
+use crate::internal::{Role, Trouble};
 use crate::report::Severity;
 use crate::verdict::{Phrase, Verb};
 use crate::words::bytes;
@@ -24,7 +25,7 @@ pub(super) static CHECK: Check = Check {
     required: &[],
     enriching: &[],
     thresholds: &[],
-    scan: Scan::only_platform(judge),
+    scan: Scan::only_platform(judge).finds(Trouble::PodAtRisk).role(Role::Advice),
     page: include_str!("platform_004_server_pod_at_risk.md"),
 };
 

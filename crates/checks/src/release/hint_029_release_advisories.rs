@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::running::{by_release, ended, if_known, upgrade_target, with_versions};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, ClusterCheck, Judged, ON_CLUSTERS, Seen, scan_clusters};
 use crate::releases::{Advisory, Exposure, Release, Releases};
 use crate::report::Severity;
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Security",
 
-    scan: scan_clusters::<ReleaseAdvisories>(),
+    scan: scan_clusters::<ReleaseAdvisories>().finds(Trouble::Release).role(Role::Advisory),
     page: include_str!("hint_029_release_advisories.md"),
     ..ON_CLUSTERS
 };

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 
 use super::running::{by_release, ended, finding, if_known, today};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{ClusterCheck, Judged, ON_CLUSTERS, Seen, scan_clusters};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
 
-    scan: scan_clusters::<ReleaseOutOfSupport>(),
+    scan: scan_clusters::<ReleaseOutOfSupport>().finds(Trouble::Release).role(Role::Advice),
     page: include_str!("hint_030_release_out_of_support.md"),
     ..ON_CLUSTERS
 };

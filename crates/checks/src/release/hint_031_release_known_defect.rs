@@ -12,6 +12,7 @@ use smol_str::SmolStr;
 
 use super::running::{by_release, finding, if_known, upgrade_target};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{ClusterCheck, Hidden, Judged, ON_CLUSTERS, Seen, scan_clusters};
 use crate::releases::{Defect, Usage};
 use crate::report::Severity;
@@ -25,7 +26,7 @@ pub(super) static CHECK: Check = Check {
     category: "Consistency",
     enriching: &[Endpoint::STATSZ, Endpoint::ROUTEZ, Endpoint::EVENTS, Endpoint::JSZ],
 
-    scan: scan_clusters::<ReleaseKnownDefect>(),
+    scan: scan_clusters::<ReleaseKnownDefect>().finds(Trouble::Release).role(Role::Risk),
     page: include_str!("hint_031_release_known_defect.md"),
     ..ON_CLUSTERS
 };

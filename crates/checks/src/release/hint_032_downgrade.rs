@@ -7,6 +7,7 @@ use smol_str::SmolStr;
 
 use super::running::{finding, release_of};
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::jetstream::needed_level;
 use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::releases::Release;
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     category: "Consistency",
     enriching: &[Endpoint::STATSZ, Endpoint::ROUTEZ, Endpoint::EVENTS, Endpoint::JSZ],
 
-    scan: scan::<Downgrade>(),
+    scan: scan::<Downgrade>().finds(Trouble::Downgrade),
     page: include_str!("hint_032_downgrade.md"),
     ..ON_SERVERS
 };

@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 
 use super::running::{finding, release_of};
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::releases::Release;
 use crate::report::Severity;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
 
-    scan: scan::<UpgradeSkipsMinor>(),
+    scan: scan::<UpgradeSkipsMinor>().finds(Trouble::Release).role(Role::Advice),
     page: include_str!("hint_033_upgrade_skips_minor.md"),
     ..ON_SERVERS
 };

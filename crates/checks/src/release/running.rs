@@ -9,7 +9,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::kit::{Bad, Hidden, Judged, Outcome, Seen};
 use crate::releases::Release;
-use crate::report::Severity;
+use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Judging, Reason};
 
 /// The servers of each release, the oldest first.
@@ -78,5 +78,9 @@ pub(super) fn with_versions(bad: Bad, servers: &[&Seen<'_, Server>], at: &Judgin
     let date = at.settings.releases().date;
     let facts = servers.iter().flat_map(|one| one.told_facts(&[server::VERSION.declared()]));
     let names: Vec<&str> = servers.iter().map(|one| one.name().as_str()).collect();
-    bad.detail("data_of", date.to_string()).detail("servers", names).facts(facts)
+    let is_standalone = matches!(servers, [only] if matches!(&**only.subject(), Subject::Server { cluster, server } if cluster == server));
+    bad.noting(|it| it.is_standalone = is_standalone)
+        .detail("data_of", date.to_string())
+        .detail("servers", names)
+        .facts(facts)
 }

@@ -20,6 +20,7 @@ use self::loss::Loss;
 use self::replacements::{Replacements, SeatKey};
 use self::visitors::Visitors;
 use crate::check::{Check, Follow, Scan};
+use crate::internal::Trouble;
 use crate::logged;
 use crate::report::{Severity, Verb};
 use crate::settings::Threshold;
@@ -38,7 +39,7 @@ pub(super) static CHECK: Check = Check {
     required: &[SERVER_ENDPOINTS],
     enriching: &[Endpoint::EVENTS],
     thresholds: &[&LONG_GONE],
-    scan: Scan::follow::<ServerLost>().and_logs(logged::absences::lost),
+    scan: Scan::follow::<ServerLost>().and_logs(logged::absences::lost).finds(Trouble::ServerDown),
     page: include_str!("hint_001_server_lost.md"),
 };
 

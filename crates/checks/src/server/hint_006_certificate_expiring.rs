@@ -10,6 +10,7 @@ use smol_str::SmolStr;
 
 use self::certificate::Certificate;
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, CRITICAL_WITHIN, ClusterCheck, EXPIRING_WITHIN, Hidden, Judged, ON_CLUSTERS, Outcome,
     Seen, URGENT_WITHIN, cluster_of, scan_clusters, urgency,
@@ -27,7 +28,9 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&EXPIRING_WITHIN, &URGENT_WITHIN, &CRITICAL_WITHIN],
-    scan: scan_clusters::<CertificateExpiring>().and_logs(logged::links::expired),
+    scan: scan_clusters::<CertificateExpiring>()
+        .and_logs(logged::links::expired)
+        .finds(Trouble::Expiry),
     page: include_str!("hint_006_certificate_expiring.md"),
     ..ON_CLUSTERS
 };

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
 use crate::platform::memory_limit;
 use crate::report::Severity;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE],
-    scan: scan::<MemoryLimitNear>(),
+    scan: scan::<MemoryLimitNear>().finds(Trouble::MemoryLimit).marks("memory"),
     page: include_str!("hint_007_memory_limit_near.md"),
     ..ON_SERVER_LOAD
 };
@@ -35,7 +36,7 @@ impl RowCheck for MemoryLimitNear {
     const OR_STATSZ: bool = true;
 
     fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
-        let pods = at.settings.inventory().platform.as_deref();
+        let pods = at.settings.workloads();
         let of_pod = pods
             .and_then(|pods| memory_limit(pods, server.subject(), server.get(server::START).ok()?));
         // An old server does not report GOMEMLIMIT, and its container has a limit all the same.
@@ -70,7 +71,11 @@ impl RowCheck for MemoryLimitNear {
                     .subject(),
                 );
             let bad = Bad::new(Severity::Warning, claim, format!("the process uses {used}"));
-            if of_pod.is_some() { bad.detail("limit_of", "container") } else { bad }
+            if of_pod.is_some() {
+                bad.noting(|it| it.kind = "container".into()).detail("limit_of", "container")
+            } else {
+                bad
+            }
         })
     }
 }

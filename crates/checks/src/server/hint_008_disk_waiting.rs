@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Frequency, Judged, ON_SERVERS, Outcome, PER_HOUR, RowCheck, Seen, TroubleCounter, scan,
 };
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&PER_HOUR],
-    scan: scan::<DiskWaiting>(),
+    scan: scan::<DiskWaiting>().finds(Trouble::DiskSlow),
     page: include_str!("hint_008_disk_waiting.md"),
     ..ON_SERVERS
 };

@@ -1,6 +1,7 @@
 //! `HINT_018`: a server could not start, or could not reload its configuration.
 
 use crate::check::{Check, Scan};
+use crate::internal::Trouble;
 use crate::logged::startup;
 use crate::report::Severity;
 
@@ -14,6 +15,6 @@ pub(super) static CHECK: Check = Check {
     required: &[],
     enriching: &[],
     thresholds: &[],
-    scan: Scan::only_logs(startup::refused),
+    scan: Scan::only_logs(startup::refused).finds(Trouble::NotReady),
     page: include_str!("hint_018_start_refused.md"),
 };

@@ -1,6 +1,7 @@
 //! `HINT_019`: a server repaired or discarded stored data.
 
 use crate::check::{Check, Scan};
+use crate::internal::Trouble;
 use crate::logged::storage;
 use crate::report::Severity;
 
@@ -14,6 +15,6 @@ pub(super) static CHECK: Check = Check {
     required: &[],
     enriching: &[],
     thresholds: &[],
-    scan: Scan::only_logs(storage::damaged),
+    scan: Scan::only_logs(storage::damaged).finds(Trouble::StoreDamaged),
     page: include_str!("hint_019_store_damaged.md"),
 };

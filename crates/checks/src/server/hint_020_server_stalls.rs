@@ -1,6 +1,7 @@
 //! `HINT_020`: a server took seconds to handle a message or a request.
 
 use crate::check::{Check, Scan};
+use crate::internal::Trouble;
 use crate::logged::stalls;
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -15,7 +16,7 @@ pub(super) static CHECK: Check = Check {
     required: &[],
     enriching: &[],
     thresholds: &[&LINES, &LONG],
-    scan: Scan::only_logs(stalls::stalls),
+    scan: Scan::only_logs(stalls::stalls).finds(Trouble::ServerStall),
     page: include_str!("hint_020_server_stalls.md"),
 };
 

@@ -5,6 +5,7 @@ use std::time::Duration;
 use nats_hindsight_model::rows::Column;
 use nats_hindsight_model::rows::tables::Server;
 
+use crate::internal::Relation;
 use crate::kit::Seen;
 use crate::report::Subject;
 use crate::verdict::{Claim, Command, Phrase, Reading, Verb};
@@ -50,8 +51,8 @@ impl<'s, 'a> Links<'s, 'a> {
         };
         Claim::new(verb, what, step)
             .run(Command::new(self.kinds[0].1))
-            .explained_by_any("HINT_001", self.server.attendance().seats().filter(may_be_peer))
-            .explained_by("CLUSTER_005", Subject::Cluster { cluster: own.clone() })
+            .related(Relation::MissingPeer, self.server.attendance().seats().filter(may_be_peer))
+            .related(Relation::Implicated, [Subject::Cluster { cluster: own.clone() }])
     }
 }
 

@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::Health;
 
 use super::health::{About, FAULTS, faults};
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, scan};
 use crate::logged;
 use crate::report::Severity;
@@ -20,7 +21,9 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Health",
     thresholds: &[&STARTING, &YOUNG],
-    scan: scan::<ConnectionReadinessFailure>().and_logs(logged::startup::slow),
+    scan: scan::<ConnectionReadinessFailure>()
+        .and_logs(logged::startup::slow)
+        .finds(Trouble::NotReady),
     page: include_str!("server_001_connection_readiness_failure.md"),
     ..ON_HEALTH
 };

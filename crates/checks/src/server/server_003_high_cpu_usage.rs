@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Counter, Judged, ON_SERVER_LOAD, Open, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&SHARE],
-    scan: scan::<HighCpuUsage>(),
+    scan: scan::<HighCpuUsage>().finds(Trouble::CpuHigh).marks("cpu"),
     page: include_str!("server_003_high_cpu_usage.md"),
     ..ON_SERVER_LOAD
 };

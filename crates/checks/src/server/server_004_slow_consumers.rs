@@ -8,6 +8,7 @@ use nats_hindsight_model::rows::{Cell, Column, Declared};
 use super::links::Links;
 
 use crate::check::Check;
+use crate::internal::{self, Relation};
 use crate::kit::{
     Bad, Counter, Ended, Frequency, HOUR_MS, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck,
     Seen, Trouble, TroubleCounter, WINDOW, scan,
@@ -26,7 +27,11 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&NEW, &WINDOW, &PER_HOUR],
-    scan: scan::<SlowConsumers>().and_logs(logged::clients::slow_consumers),
+    scan: scan::<SlowConsumers>()
+        .and_logs(logged::clients::slow_consumers)
+        .finds(internal::Trouble::SlowConsumer)
+        .marks("slow_consumers")
+        .marks_connections(Some("peak_pending")),
     page: include_str!("server_004_slow_consumers.md"),
     ..ON_SERVER_LOAD
 };
@@ -128,7 +133,7 @@ fn of_any(server: &Seen<'_, Server>, trouble: Trouble) -> Bad {
         .at_that_time()
         .run(closed_connections())
         .together("slow consumers")
-        .explained_by("CONN_002", Subject::clone(server.subject()));
+        .related(Relation::Implicated, [Subject::clone(server.subject())]);
     let summary = format!(
         "the server detected {counted}; the input does not show whether on client \
          connections, routes, gateways or leaf nodes"
@@ -172,7 +177,7 @@ fn of_clients(server: &Seen<'_, Server>, trouble: Trouble, who: &Ended) -> Bad {
         .run(closed_connections())
         .then("move slow work out of the message handler, or spread the load over a queue group")
         .together("slow consumers")
-        .explained_by("CONN_002", Subject::clone(server.subject()));
+        .related(Relation::Implicated, [Subject::clone(server.subject())]);
     let summary = format!("the server disconnected {counted} and dropped the pending messages");
     let columns = vec![server::SLOW_CONSUMERS.declared(), server::SLOW_CLIENTS.declared()];
     Bad::new(Severity::Warning, claim, summary)

@@ -4,6 +4,7 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server, stream};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS, scan,
 };
@@ -19,7 +20,7 @@ pub(super) static CHECK: Check = Check {
     category: "Saturation",
     enriching: WITH_STREAMS,
     thresholds: &[&SHARE],
-    scan: scan::<JetstreamMemoryPressure>(),
+    scan: scan::<JetstreamMemoryPressure>().finds(Trouble::MemoryStoreLow).marks("memory_storage"),
     page: include_str!("server_005_jetstream_memory_pressure.md"),
     ..ON_SERVER_LOAD
 };

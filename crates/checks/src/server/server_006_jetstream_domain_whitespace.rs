@@ -5,6 +5,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::blanks::{blank_in, has_blank};
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -15,7 +16,7 @@ pub(super) static CHECK: Check = Check {
     title: "a JetStream domain name contains whitespace",
     severity: Severity::Warning,
     category: "Consistency",
-    scan: scan::<JetstreamDomainWhitespace>(),
+    scan: scan::<JetstreamDomainWhitespace>().finds(Trouble::Configuration),
     page: include_str!("server_006_jetstream_domain_whitespace.md"),
     ..ON_SERVERS
 };

@@ -9,6 +9,7 @@ use nats_hindsight_model::rows::tables::{Operator, Server, server};
 
 use self::logins::{GLOBAL, Proof};
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Hidden, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::server::steps::with_reload;
@@ -20,7 +21,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server does not require authentication",
     severity: Severity::Critical,
     category: "Health",
-    scan: scan::<AuthenticationNotRequired>(),
+    scan: scan::<AuthenticationNotRequired>().finds(Trouble::Security),
     page: include_str!("server_007_authentication_not_required.md"),
     ..ON_SERVERS
 };

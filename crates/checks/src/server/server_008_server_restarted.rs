@@ -10,6 +10,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Hidden, Judged, ON_SERVER_LOAD, Outcome, RowCheck, Seen, scan};
 use crate::logged;
 use crate::report::Severity;
@@ -23,7 +24,11 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Change",
     thresholds: &[&LOOP, &ROLLING],
-    scan: scan::<ServerRestarted>().and_logs(logged::restarts::restarted),
+    scan: scan::<ServerRestarted>()
+        .and_logs(logged::restarts::restarted)
+        .finds(Trouble::Restart)
+        .or_by_kind(&[("loop", Trouble::RestartLoop)])
+        .marks("uptime_ns"),
     page: include_str!("server_008_server_restarted.md"),
     ..ON_SERVER_LOAD
 };
@@ -134,6 +139,7 @@ impl Run {
     /// What it was like when it was last seen, in the details of a finding.
     fn last_seen(&self, bad: Bad) -> Bad {
         bad.columns(vec![server::START.declared()])
+            .noting(|it| it.previous_start = Some(self.start))
             .detail("start_before", self.start.to_string())
             .detail("connections_before", self.connections)
             .detail("memory_before", self.memory)

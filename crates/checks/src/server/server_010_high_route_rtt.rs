@@ -13,6 +13,7 @@ use smol_str::SmolStr;
 use super::links::rtt_reading;
 
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, Judged, Link, Mesh, ON_ROUTES, Outcome, Pair, RouteCheck, scan_routes};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -26,7 +27,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Performance",
     thresholds: &[&RTT],
-    scan: scan_routes::<HighRouteRtt>(),
+    scan: scan_routes::<HighRouteRtt>().finds(Trouble::Latency),
     page: include_str!("server_010_high_route_rtt.md"),
     ..ON_ROUTES
 };
@@ -162,7 +163,7 @@ fn bad((first, longest, _): &Way<'_>, far: &[Way<'_>], mesh: &Mesh<'_>, long: Du
         .afterwards(
             Phrase::from("to find the cause, check the network latency between ").names(&pair),
         )
-        .explained_by_any("SERVER_003", in_all.and_then(|id| mesh.seat(id)));
+        .related(Relation::Implicated, in_all.and_then(|id| mesh.seat(id)));
     let listed = || far.iter().take(LISTED);
     let pairs = listed().map(|(pair, rtt, _)| {
         json!({ "servers": pair.each_ref().map(name), "rtt_ms": u64::try_from(rtt.as_millis()).ok() })

@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::{Server, server};
 use nats_hindsight_model::version;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, Level, ON_SERVERS, Open, RowCheck, Seen, scan};
 use crate::logged;
 use crate::report::Severity;
@@ -21,7 +22,10 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&SHARE],
-    scan: scan::<ConnectionCountHigh>().and_logs(logged::clients::server_full),
+    scan: scan::<ConnectionCountHigh>()
+        .and_logs(logged::clients::server_full)
+        .finds(Trouble::ConnectionLimit)
+        .marks("connections"),
     page: include_str!("server_011_connection_count_high.md"),
     ..ON_SERVERS
 };

@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::{Column, Declared};
 use super::links::Links;
 
 use crate::check::Check;
+use crate::internal;
 use crate::kit::{
     Bad, Counter, Frequency, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, Trouble,
     TroubleCounter, WINDOW, scan,
@@ -23,7 +24,9 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Errors",
     thresholds: &[&NEW, &WINDOW, &SHARE, &PER_HOUR],
-    scan: scan::<StaleConnections>().and_logs(logged::links::stale),
+    scan: scan::<StaleConnections>()
+        .and_logs(logged::links::stale)
+        .finds(internal::Trouble::StaleConnection),
     page: include_str!("server_012_stale_connections.md"),
     ..ON_SERVER_LOAD
 };

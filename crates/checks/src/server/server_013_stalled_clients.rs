@@ -10,12 +10,13 @@ use nats_hindsight_model::rows::tables::{Connection, ConnectionPage, Server, ser
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Frequency, Judged, ON_SERVER_LOAD, Outcome, PER_HOUR, RowCheck, Seen, TroubleCounter,
     WINDOW, scan,
 };
 use crate::logged;
-use crate::report::{Sentence, Severity, Subject};
+use crate::report::{Sentence, Severity};
 use crate::server::steps::find_in_log;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -27,7 +28,9 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Performance",
     thresholds: &[&NEW, &WINDOW, &PER_HOUR],
-    scan: scan::<StalledClients>().and_logs(logged::clients::stalled),
+    scan: scan::<StalledClients>()
+        .and_logs(logged::clients::stalled)
+        .finds(Trouble::PublisherStalled),
     page: include_str!("server_013_stalled_clients.md"),
     ..ON_SERVER_LOAD
 };
@@ -79,8 +82,7 @@ impl RowCheck for StalledClients {
                 "nats server request connections --name={server} --sort=pending --limit=10",
             ))
             .detail(detail)
-            .afterwards(find_in_log("Producer was stalled"))
-            .explained_by("CONN_002", Subject::clone(server.subject()));
+            .afterwards(find_in_log("Producer was stalled"));
         let summary = format!(
             "the server paused publishers because a subscriber had too many bytes pending: {stalls}"
         );

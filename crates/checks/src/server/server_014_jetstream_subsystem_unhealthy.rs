@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::Health;
 
 use super::health::{About, FAULTS, faults};
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, neighbours, scan};
 use crate::logged;
 use crate::report::{Severity, Subject};
@@ -19,7 +20,9 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Health",
     thresholds: &[&YOUNG],
-    scan: scan::<JetstreamSubsystemUnhealthy>().and_logs(logged::health::jetstream),
+    scan: scan::<JetstreamSubsystemUnhealthy>()
+        .and_logs(logged::health::jetstream)
+        .finds(Trouble::JetstreamUnhealthy),
     page: include_str!("server_014_jetstream_subsystem_unhealthy.md"),
     ..ON_HEALTH
 };
@@ -139,8 +142,7 @@ fn of_meta_group(server: &Seen<'_, Health>, kind: &Kind) -> Claim {
     Claim::new(kind.says.0, kind.says.1, step)
         .run(Command::new("nats server report jetstream"))
         .afterwards(find_in_log("metadata leader"))
-        .explained_by("META_006", group.clone())
-        .explained_by("META_002", group)
+        .related(Relation::MetaGroup, [group.clone()])
 }
 
 /// JetStream failed on this server. Full storage disables it and makes writes fail.
@@ -156,5 +158,5 @@ fn of_server(server: &Seen<'_, Health>, kind: &Kind, error: &str) -> Claim {
         .at_that_time()
         .detail(Phrase::default().name(error))
         .afterwards(find_in_log(logged))
-        .explained_by_any("JETSTREAM_016", may_be_full.then(|| Subject::clone(server.subject())))
+        .related(Relation::LimitedBy, may_be_full.then(|| Subject::clone(server.subject())))
 }

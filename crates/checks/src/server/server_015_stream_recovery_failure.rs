@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use super::health::{About, FAULTS, Fault, faults};
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, neighbours, scan};
 use crate::logged;
 use crate::report::{Sentence, Severity, Subject};
@@ -21,7 +22,9 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Critical,
     category: "Consistency",
     thresholds: &[&LASTING, &YOUNG],
-    scan: scan::<StreamRecoveryFailure>().and_logs(logged::health::replicas),
+    scan: scan::<StreamRecoveryFailure>()
+        .and_logs(logged::health::replicas)
+        .finds(Trouble::AssetsUnhealthy),
     page: include_str!("server_015_stream_recovery_failure.md"),
     ..ON_HEALTH
 };
@@ -125,12 +128,11 @@ fn behind_claim(server: &Seen<'_, Health>, faults: &[Fault]) -> Claim {
         .run(Command::new("nats server report health --host={server}"))
         .together("behind on streams or consumers")
         .afterwards(find_in_log("Catchup for stream"))
-        .explained_by("JETSTREAM_016", Subject::clone(server.subject()))
-        .explained_by("JETSTREAM_007", Subject::clone(server.subject()));
+        .related(Relation::LimitedBy, [Subject::clone(server.subject())]);
     let claim = faults.iter().take(SHOWN).fold(claim, |claim, fault| cause(claim, server, fault));
     let lost = neighbours(server).filter(|other| !other.answered());
     let lost = lost.map(|other| Subject::clone(other.subject()));
-    server.restart_explains(claim.explained_by_any("HINT_001", lost))
+    server.restart_explains(claim.related(Relation::MissingPeer, lost))
 }
 
 fn bad(claim: Claim, severity: Severity, kind: &'static str, faults: &[Fault]) -> Bad {
@@ -158,8 +160,8 @@ fn cause(claim: Claim, server: &Seen<'_, Health>, fault: &Fault) -> Claim {
     let (stream, consumer) = (fault.stream.clone(), fault.consumer.clone());
     if consumer.is_empty() {
         let stream = Subject::Stream { account, account_id, domain, cluster, stream };
-        return claim.explained_by("JETSTREAM_008", stream);
+        return claim.related(Relation::Hosts, [stream]);
     }
     let consumer = Subject::Consumer { account, account_id, domain, cluster, stream, consumer };
-    claim.explained_by("CONSUMER_003", consumer)
+    claim.related(Relation::Hosts, [consumer])
 }

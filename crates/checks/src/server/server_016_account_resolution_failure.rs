@@ -6,6 +6,7 @@ use smol_str::SmolStr;
 
 use super::health::{About, FAULTS, faults};
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, scan};
 use crate::logged;
 use crate::report::{Sentence, Severity};
@@ -20,7 +21,9 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Consistency",
     thresholds: &[&YOUNG],
-    scan: scan::<AccountResolutionFailure>().and_logs(logged::health::accounts),
+    scan: scan::<AccountResolutionFailure>()
+        .and_logs(logged::health::accounts)
+        .finds(Trouble::AccountBroken),
     page: include_str!("server_016_account_resolution_failure.md"),
     ..ON_HEALTH
 };
@@ -40,7 +43,7 @@ impl RowCheck for AccountResolutionFailure {
         let asks = first.text.contains("lookup account");
         let kind = if asks { "resolver" } else { "unknown_account" };
         let claim = claim(&accounts, asks);
-        let claim = claim.explained_by_any("HINT_014", accounts.iter().map(subjects::account));
+        let claim = claim.related(Relation::Implicated, accounts.iter().map(subjects::account));
         let names: Vec<&str> = accounts.iter().map(SmolStr::as_str).collect();
         let bad = Bad::new(Severity::Warning, claim, first.text.as_str())
             .kind(kind)

@@ -4,10 +4,11 @@ use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
+use crate::internal::{Role, Trouble};
 use crate::kit::{
     Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS, scan,
 };
-use crate::report::{Severity, Subject};
+use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 
@@ -19,7 +20,10 @@ pub(super) static CHECK: Check = Check {
     category: "Saturation",
     enriching: WITH_STREAMS,
     thresholds: &[&SHARE],
-    scan: scan::<JetstreamStoragePressure>(),
+    scan: scan::<JetstreamStoragePressure>()
+        .finds(Trouble::StorageReserved)
+        .role(Role::Advice)
+        .marks("file_storage"),
     page: include_str!("server_017_jetstream_storage_pressure.md"),
     ..ON_SERVER_LOAD
 };
@@ -61,7 +65,6 @@ impl RowCheck for JetstreamStoragePressure {
                 ))
                 .then(server.raise_limit(Storage::File))
                 .detail(reserved.as_str())
-                .explained_by("OPT_COST_005", Subject::clone(server.subject()))
                 .afterwards(
                     Phrase::from(
                         "to find the cause, check which streams with max_bytes were placed on ",

@@ -9,6 +9,7 @@ use nats_hindsight_model::rows::tables::link::{gateways, outbound};
 use super::links::rtt_reading;
 
 use crate::check::Check;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, Judged, ON_GATEWAYS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -21,7 +22,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Performance",
     thresholds: &[&RTT],
-    scan: scan::<HighGatewayRtt>(),
+    scan: scan::<HighGatewayRtt>().finds(Trouble::Latency),
     page: include_str!("server_018_high_gateway_rtt.md"),
     ..ON_GATEWAYS
 };
@@ -57,7 +58,7 @@ impl RowCheck for HighGatewayRtt {
             .detail(format!("{rtt_ms} ms (threshold {threshold_ms} ms)"))
             .in_part_if_silent(gateway.all_tell().err().map_or(0, |hidden| hidden.by().len()))
             // Where several servers measured it, a busy one does not explain the shortest way.
-            .explained_by_any("SERVER_003", (count == 1).then(|| gateway.seat_of(&link)));
+            .related(Relation::Implicated, (count == 1).then(|| gateway.seat_of(&link)));
         let summary = format!(
             "the RTT to the remote cluster is at least {rtt_ms} ms (threshold {threshold_ms} ms)"
         );

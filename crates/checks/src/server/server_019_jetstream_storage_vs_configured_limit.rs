@@ -6,6 +6,7 @@ use nats_hindsight_model::rows::tables::{Server, server, stream};
 use smol_str::SmolStr;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{
     Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS, scan,
 };
@@ -21,7 +22,9 @@ pub(super) static CHECK: Check = Check {
     category: "Saturation",
     enriching: WITH_STREAMS,
     thresholds: &[&SHARE],
-    scan: scan::<JetstreamStorageVsConfiguredLimit>(),
+    scan: scan::<JetstreamStorageVsConfiguredLimit>()
+        .finds(Trouble::FileStoreLow)
+        .marks("file_storage"),
     page: include_str!("server_019_jetstream_storage_vs_configured_limit.md"),
     ..ON_SERVER_LOAD
 };

@@ -15,6 +15,7 @@ use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
 use crate::evidence::{listed, searched};
+use crate::internal::{Role, Trouble};
 use crate::report::{Severity, rfc3339};
 use crate::services::{ServiceView, reason, server_name, services, views};
 use crate::verdict::{Citation, Claim, Command, Fact, FindingDraft, Judging, Phrase, Reason, Verb};
@@ -29,7 +30,7 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::SRV_PING, Endpoint::SRV_INFO, Endpoint::SRV_STATS, Endpoint::CONNZ]],
     enriching: SERVER_ENDPOINTS,
     thresholds: &[],
-    scan: Scan::follow::<SingleInstance>(),
+    scan: Scan::follow::<SingleInstance>().finds(Trouble::Configuration).role(Role::Advice),
     page: include_str!("hint_002_single_instance.md"),
 };
 

@@ -12,6 +12,7 @@ use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
+use crate::internal::Trouble;
 use crate::kit::{Bad, Grown, Judged, Outcome, Share, report};
 use crate::report::Severity;
 use crate::services::{services, views};
@@ -40,7 +41,7 @@ pub(super) static CHECK: Check = Check {
         Endpoint::EVENTS,
     ],
     thresholds: &[&SHARE, &LEAST],
-    scan: Scan::follow::<ServiceFailing>(),
+    scan: Scan::follow::<ServiceFailing>().finds(Trouble::ServiceErrors),
     page: include_str!("hint_026_service_failing.md"),
 };
 

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::json;
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, Login, ON_USERS, Outcome, UserCheck, scan_users};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -16,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     title: "a user authenticates with a bearer token",
     severity: Severity::Warning,
     category: "Errors",
-    scan: scan_users::<BearerTokenUser>(),
+    scan: scan_users::<BearerTokenUser>().finds(Trouble::Security),
     page: include_str!("user_001_bearer_token_user.md"),
     ..ON_USERS
 };

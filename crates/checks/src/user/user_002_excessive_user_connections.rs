@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use serde_json::{Value, json};
 
 use crate::check::Check;
+use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, Login, ON_USERS, Outcome, UserCheck, scan_users};
 use crate::report::{Sentence, Severity};
 use crate::settings::Threshold;
@@ -18,7 +19,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Saturation",
     thresholds: &[&CONNECTIONS],
-    scan: scan_users::<ExcessiveUserConnections>(),
+    scan: scan_users::<ExcessiveUserConnections>().finds(Trouble::HighCount),
     page: include_str!("user_002_excessive_user_connections.md"),
     ..ON_USERS
 };

@@ -15,6 +15,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Args, ValueEnum};
+use nats_hindsight_analyzer::Analysis;
 use nats_hindsight_analyzer::engine::{self, Options};
 use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::{Report, Severity};
@@ -38,9 +39,6 @@ use crate::sources::{self, SourceArgs};
 use crate::{interrupt, results};
 use format::{Format, report_target};
 use outcome::Outcome;
-
-/// Most MiB of recordings whose changes a page marks. Finding them takes a second pass, which is slower than the checks.
-const COMPARED_MIB: u64 = 64;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -241,8 +239,10 @@ fn read(
         intake.epochs.iter().filter_map(|it| Some(it.head.redacted.as_ref()?.key_id.as_str()));
     let names = args.names.as_deref().map(|map| secrets::restorer_for(map, keys)).transpose()?;
     args.selection.restrict(args.at.as_ref(), &intake, options)?;
-    let report = judge(&intake, options, args.writes(&[Format::Html, Format::Json]))?;
-    named(report, changes(args, &intake, options)?, names)
+    let outcome = judge(args, &intake, options)?;
+    let changes = timeline::of_changes(&outcome).into_iter();
+    let changes = changes.map(|one| Changed { system: one.system, time: one.time, says: one.says });
+    named(outcome.report, changes.collect(), names)
 }
 
 fn named(
@@ -277,36 +277,21 @@ fn options(
     Ok(Options { threads: args.threads.map(usize::from), ..options })
 }
 
-fn judge(intake: &Intake, options: &Options, with_figures: bool) -> Result<Report, CliError> {
-    let progress = Progress::count("judging");
-    let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
-    let analyze = if with_figures { engine::analyze_with_figures } else { engine::analyze };
-    Ok(analyze(intake, options, &show)?)
-}
-
-/// What changed along the recording, if a page shows it.
-fn changes(
+fn judge(
     args: &AnalyzeArgs,
     intake: &Intake,
     options: &Options,
-) -> Result<Vec<Changed>, CliError> {
-    if !args.writes(&[Format::Html]) {
-        return Ok(Vec::new());
-    }
-    if intake.epochs.iter().map(|epoch| epoch.extent().1).sum::<u64>() > COMPARED_MIB << 20 {
-        if intake.epochs.len() > 1 {
-            let text = format!(
-                "above {COMPARED_MIB} MiB of recordings, the page does not mark what changed; `hindsight timeline` lists it"
-            );
-            print_message("note", &text);
-        }
-        return Ok(Vec::new());
-    }
-    let progress = Progress::count("comparing");
+) -> Result<engine::Outcome, CliError> {
+    let progress = Progress::count("judging");
     let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
-    let reading = Options { threads: options.threads, ..Options::default() };
-    let all = timeline::changes(intake, reading, &show)?.into_iter();
-    Ok(all.map(|one| Changed { system: one.system, time: one.time, says: one.says }).collect())
+    let mut analysis = Analysis::from(options.clone()).with_progress(&show);
+    if args.writes(&[Format::Html, Format::Json]) {
+        analysis = analysis.with_figures();
+    }
+    if args.writes(&[Format::Html]) {
+        analysis = analysis.with_changes();
+    }
+    Ok(analysis.outcome(intake)?)
 }
 
 /// A bare list of findings has no place for what was not seen, and an empty one reads as an all-clear.

@@ -32,7 +32,7 @@ impl Outcome {
         if severity.is_some_and(|severity| has_findings(report, severity, open_only)) {
             return Self::Findings;
         }
-        if report.systems.iter().all(SystemReport::has_only_platform) {
+        if report.systems.iter().all(SystemReport::lacks_nats) {
             return Self::NotJudged(
                 "found only Kubernetes objects; add a recording, an archive or server logs".into(),
             );
@@ -76,7 +76,7 @@ fn not_judged(report: &Report) -> Option<String> {
         .flat_map(|system| &system.checks)
         .any(|check| check.ok + check.finding + check.not_applicable > 0);
     let shows_trouble = report.systems.iter().any(|system| {
-        !system.unproven.is_empty() || system.has_only_logs() || !system.logs.is_empty()
+        !system.unproven.is_empty() || system.lacks_state() || !system.logs.is_empty()
     });
     (!evaluated && !shows_trouble).then(|| {
         "no check had enough data; the report says what is missing and how to record it".into()
@@ -107,9 +107,10 @@ fn unread(report: &Report) -> Option<String> {
 
 /// What was asked for and is missing. For a check that the user named, all that it lacks counts.
 fn incomplete(system: &SystemReport, named: &[&str]) -> Option<String> {
-    if system.has_only_logs() {
+    if system.lacks_state() {
         return Some(format!(
-            "--require-coverage: there are only logs of {}, and most checks need a recording",
+            "--require-coverage: there are only {} of {}, and most checks need a recording",
+            system.source_names(),
             system.system
         ));
     }

@@ -110,6 +110,21 @@ pub struct Malformed {
 }
 
 impl Epoch {
+    /// The servers that replied, by id. The reply that says the most of a server has its name.
+    #[doc(hidden)]
+    pub fn identities(&self) -> BTreeMap<&str, &ServerIdentity> {
+        let mut servers: BTreeMap<&str, &ServerIdentity> = BTreeMap::new();
+        let of_streams =
+            self.jsz.iter().filter(|record| record.from_api).map(|record| &*record.server);
+        for server in self.sightings.iter().map(|sighting| &*sighting.server).chain(of_streams) {
+            let known = servers.entry(&server.id).or_insert(server);
+            if known.version.is_none() {
+                *known = server;
+            }
+        }
+        servers
+    }
+
     /// An epoch without records.
     pub fn empty(header: Header) -> Self {
         Self {

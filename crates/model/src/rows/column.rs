@@ -199,9 +199,25 @@ pub struct Declared {
     /// What it is.
     pub doc: &'static str,
     pub(super) since: Option<Since>,
+    pub(super) unit: ColumnUnit,
+}
+
+/// What the numbers of a column measure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum ColumnUnit {
+    Count,
+    Bytes,
+    Nanoseconds,
+    Percent,
 }
 
 impl Declared {
+    #[doc(hidden)]
+    pub const fn unit(&self) -> ColumnUnit {
+        self.unit
+    }
+
     /// The first releases that report it; `None` if every release with the feature does.
     pub const fn since(&self) -> Option<Since> {
         self.since
@@ -252,13 +268,14 @@ impl<T, V> fmt::Debug for Column<T, V> {
     }
 }
 
-/// Declares the columns of a table: two lines each. `or Zero` where servers omit a zero, `is Counter`
+/// Declares the columns of a table: two lines each. `in Bytes` where a number is no count,
+/// `or Zero` where servers omit a zero, `is Counter`
 /// or `is Setting` where it is no gauge, `holds Address` and so on where its text is no name. A field that older servers lack names its first releases:
 /// `, introduced [(2, 11, 0)]` if the feature came with them, `, reported […]` if only the field did.
 macro_rules! columns {
     ($table:ident: $(
         $(#[doc = $doc:literal])+
-        $name:ident: $value:ty = $path:literal $(or $absent:ident)? $(is $role:ident)?
+        $name:ident: $value:ty = $path:literal $(in $unit:ident)? $(or $absent:ident)? $(is $role:ident)?
             $(holds $holds:ident)?
             $(, $since:ident $releases:expr)?;
     )+) => {
@@ -273,6 +290,7 @@ macro_rules! columns {
                     of: <$value as $crate::rows::Value>::TYPE,
                     absent: columns!(@absent $($absent)?),
                     role: columns!(@role $($role)?),
+                    unit: columns!(@unit $($unit)?),
                     holds: columns!(@holds $($holds)?),
                     doc: concat!($($doc),+),
                     since: columns!(@since $($since $releases)?),
@@ -291,6 +309,8 @@ macro_rules! columns {
     (@since $since:ident $releases:expr) => { Some($crate::rows::Since::$since(&$releases)) };
     (@holds) => { $crate::rows::Holds::Name };
     (@holds $holds:ident) => { $crate::rows::Holds::$holds };
+    (@unit) => { $crate::rows::ColumnUnit::Count };
+    (@unit $unit:ident) => { $crate::rows::ColumnUnit::$unit };
     (@role) => { $crate::rows::Role::Gauge };
     (@role $role:ident) => { $crate::rows::Role::$role };
 }

@@ -32,6 +32,8 @@ use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::Body;
 
 pub use cell::{Absent, Cell, Names, Shape, Type, Value};
+#[doc(hidden)]
+pub use column::ColumnUnit;
 pub use column::{Column, Declared, Role, Table, TableKind};
 pub(crate) use data::RowData;
 pub use duration::span;

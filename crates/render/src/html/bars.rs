@@ -75,7 +75,7 @@ pub(super) fn epochs(system: &SystemReport, axis: &Axis) -> Markup {
                         text-anchor="middle" { (duration_ms(pause.ms)) }
                 }
             }
-            @if system.has_only_logs() {
+            @if system.lacks_state() {
                 (block(0.0, 100.0, 2, "ink", colour("ink")))
             } @else if axis.has_dots() {
                 @for epoch in &system.epochs { (dot(epoch, axis)) }

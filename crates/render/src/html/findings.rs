@@ -94,8 +94,8 @@ fn heading(page: &Page<'_>, findings: usize) -> Markup {
                 span { "What was recorded" }
                 (bars::epochs(system, axis))
                 span class="soft" {
-                    @if axis.has_dots() && !system.has_only_logs() { (system.epochs.len()) " epochs, " }
-                    @if system.has_only_logs() { "only logs" }
+                    @if axis.has_dots() && !system.lacks_state() { (system.epochs.len()) " epochs, " }
+                    @if system.lacks_state() { "only " (system.source_names()) }
                     @else if incomplete > 0 { (incomplete) " incomplete" }
                     @else if system.headline.caveat.is_empty() { "all complete" }
                     @else { "part of the system" }

@@ -57,13 +57,7 @@ pub(super) fn checks(page: &Page<'_>) -> Markup {
         (Outcome::LackedData, "lacked some data"),
         (
             Outcome::DidNotApply,
-            if system.has_only_platform() {
-                "need a recording"
-            } else if system.has_only_logs() {
-                "cannot be decided from these logs"
-            } else {
-                "did not apply"
-            },
+            if system.lacks_state() { "need a recording" } else { "did not apply" },
         ),
     ];
     let groups = groups.map(|(outcome, words)| {

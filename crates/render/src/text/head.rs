@@ -158,7 +158,7 @@ fn not_seen(report: &Report) -> Vec<String> {
 }
 
 fn not_seen_of(system: &SystemReport) -> Vec<String> {
-    if system.has_only_logs() {
+    if system.lacks_state() {
         return system.headline.not_seen.iter().map(ToString::to_string).collect();
     }
     let mut parts = Vec::new();

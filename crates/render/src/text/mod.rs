@@ -82,7 +82,7 @@ fn draw_system(canvas: &mut Canvas, system: &SystemReport, report: &Report) {
     logs::draw(canvas, &system.logs, &system.unknown_lines);
     platform::draw(canvas, &system.platform);
     let mut checks = system.checks.clone();
-    checks.retain(|check| check.subjects > 0 || !system.has_only_logs());
+    checks.retain(|check| check.subjects > 0 || !system.lacks_state());
     checked::totals(canvas, &checks);
     checked::coverage(canvas, &system.coverage);
 }

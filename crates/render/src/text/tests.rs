@@ -3,6 +3,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::render;
+use nats_hindsight_analyzer::internal::{Role, Trouble};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::*;
 use nats_hindsight_analyzer::verdict::{Claim, Verb};
@@ -51,7 +52,8 @@ fn finding() -> Finding {
         momentary: false,
         also_explained_by: vec![],
         first_said: None,
-        first_claim: None,
+        role: Role::Fault,
+        trouble: Trouble::MixedVersions,
         explained_by: None,
         told_by: None,
         claim: Claim::new(Verb::RUN, "2.14.6 beside 2.10.25", "bring a4 to 2.14.6"),
@@ -118,6 +120,7 @@ fn system(epochs: usize) -> SystemReport {
         digest: "sha256:00".into(),
     };
     SystemReport {
+        sources: Vec::new(),
         platform: None,
         clock: None,
         logs: Vec::new(),

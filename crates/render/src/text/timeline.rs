@@ -16,7 +16,7 @@ pub(super) fn legend(canvas: &mut Canvas, system: &SystemReport) {
         return;
     }
     let stands_for = match per_character(system.epochs.len(), WIDTH) {
-        _ if system.has_only_logs() => "from the first line of the logs to the last".to_owned(),
+        _ if system.lacks_state() => format!("the time that the {} cover", system.source_names()),
         1 => "one character per epoch".to_owned(),
         step => format!("one character stands for {step} epochs and shows the worst of them"),
     };

@@ -7,10 +7,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::command::Command;
-use super::phrase::{Phrase, Verb};
+use super::phrase::{Phrase, Statement, Verb};
 use super::saved::word::{self, Word};
 use super::sentence::Sentence;
 use super::subject::Subject;
+use crate::internal::{Circumstances, Relation};
 
 /// Most causes that are kept from earlier epochs. A finding can last for months.
 const EARLIER_CAUSES: usize = 64;
@@ -49,7 +50,7 @@ pub struct Claim {
     afterwards: Option<Phrase>,
     /// Whether its steps are about a known cause, and so still apply once it is over.
     has_cause: bool,
-    causes: Vec<(&'static str, Subject)>,
+    circumstances: Box<Circumstances>,
     same_as: Vec<&'static str>,
     contributors: Option<(&'static str, Vec<(Sentence, u64)>)>,
 }
@@ -87,7 +88,7 @@ impl Claim {
             steps: vec![Advice::new(first_step)],
             afterwards: None,
             has_cause: false,
-            causes: Vec::new(),
+            circumstances: Box::default(),
             same_as: Vec::new(),
             contributors: None,
         }
@@ -227,19 +228,29 @@ impl Claim {
     /// Names the check and the subject whose finding explains this one. Of several checks, the first one
     /// that has a finding counts, and all subjects that it has a finding about share the blame.
     #[must_use]
-    pub fn explained_by(mut self, code: &'static str, subject: Subject) -> Self {
-        self.causes.push((code, subject));
-        self
+    pub fn explained_by(self, code: &'static str, subject: Subject) -> Self {
+        self.related(Relation::FoundBy(code), [subject])
     }
 
     /// The same, for several subjects that one check may have a finding about.
     #[must_use]
     pub fn explained_by_any(
-        mut self,
+        self,
         code: &'static str,
         subjects: impl IntoIterator<Item = Subject>,
     ) -> Self {
-        self.causes.extend(subjects.into_iter().map(|subject| (code, subject)));
+        self.related(Relation::FoundBy(code), subjects)
+    }
+
+    /// States which other subjects are involved. The table of causes decides what follows from that.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn related(
+        mut self,
+        relation: Relation,
+        subjects: impl IntoIterator<Item = Subject>,
+    ) -> Self {
+        self.circumstances.related.extend(subjects.into_iter().map(|subject| (relation, subject)));
         self
     }
 
@@ -268,15 +279,16 @@ impl Claim {
     #[must_use]
     #[doc(hidden)]
     pub fn after(mut self, earlier: &Self) -> Self {
-        if self.causes == earlier.causes {
+        let (related, before) = (&mut self.circumstances.related, &earlier.circumstances.related);
+        if related == before {
             return self;
         }
-        if self.causes.is_empty() && self.what == earlier.what {
+        if related.is_empty() && self.what == earlier.what {
             self.detail.clone_from(&earlier.detail);
         }
-        let known: BTreeSet<_> = self.causes.iter().cloned().collect();
-        let earlier = earlier.causes.iter().filter(|cause| !known.contains(cause));
-        self.causes.extend(earlier.take(EARLIER_CAUSES).cloned());
+        let known: BTreeSet<_> = related.iter().cloned().collect();
+        let before = before.iter().filter(|one| !known.contains(one));
+        related.extend(before.take(EARLIER_CAUSES).cloned());
         self
     }
 
@@ -330,11 +342,12 @@ impl Claim {
         sure
     }
 
-    /// The same, with the causes and the contributors of another claim about the same finding.
+    /// The same, with the circumstances and the contributors of another claim about the same finding.
     #[must_use]
     #[doc(hidden)]
     pub fn instead_of(mut self, other: &Self) -> Self {
-        self.causes.extend(other.causes.iter().cloned());
+        let own = std::mem::replace(&mut self.circumstances, other.circumstances.clone());
+        self.circumstances.related.splice(0..0, own.related);
         self.contributors = self.contributors.or_else(|| other.contributors.clone());
         self
     }
@@ -350,10 +363,31 @@ impl Claim {
         self.verb.perhaps(&self.what)
     }
 
-    /// The checks and subjects of which a finding would explain this one.
+    /// What the engine links, groups and ranks the finding by.
     #[doc(hidden)]
-    pub fn causes(&self) -> &[(&'static str, Subject)] {
-        &self.causes
+    pub const fn circumstances(&self) -> &Circumstances {
+        &self.circumstances
+    }
+
+    #[doc(hidden)]
+    pub const fn circumstances_mut(&mut self) -> &mut Circumstances {
+        &mut self.circumstances
+    }
+
+    /// What it states of any subject. Claims that state the same can share a sentence.
+    #[doc(hidden)]
+    pub fn statement(&self) -> Statement<'_> {
+        Statement {
+            verb: self.verb,
+            what: self.together.as_ref().unwrap_or(&self.what),
+            detail: None,
+        }
+    }
+
+    /// The same with its detail.
+    #[doc(hidden)]
+    pub fn detailed_statement(&self) -> Statement<'_> {
+        Statement { detail: Some(&self.detail), ..self.statement() }
     }
 }
 

@@ -129,7 +129,7 @@ pub struct Exception {
 }
 
 /// How often a check judged, counted in (subject, epoch) pairs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckTotals {
     /// Code.
     #[serde(deserialize_with = "word::one")]

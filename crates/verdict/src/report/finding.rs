@@ -14,6 +14,7 @@ use super::saved::word::{self, Word};
 use super::sentence::Sentence;
 use super::severity::Severity;
 use super::subject::Subject;
+use crate::internal::{Role, Trouble};
 use crate::verdict::Why;
 
 /// An interval of epochs in which a check found something wrong with a subject.
@@ -33,6 +34,16 @@ pub struct Finding {
     /// Category of the check.
     #[serde(deserialize_with = "word::one")]
     pub category: Word,
+    /// Its class of trouble, as `docs/causes.md` lists them; absent if its check declares none.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Trouble::is_other")]
+    #[schemars(with = "String")]
+    pub trouble: Trouble,
+    /// The role of its check: `data_loss`, `advice`, `risk` or `advisory`; absent for an ordinary fault.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Role::is_fault")]
+    #[schemars(with = "String")]
+    pub role: Role,
     /// The cluster, server, service or user it is about.
     pub subject: Subject,
     /// Title of the check.
@@ -107,10 +118,6 @@ pub struct Finding {
     /// What its sentences are made from.
     #[serde(skip, default = "Claim::unstated")]
     pub claim: Claim,
-    /// The claim with which it opened, until `first_said` is made from it.
-    #[doc(hidden)]
-    #[serde(skip)]
-    pub first_claim: Option<Box<Claim>>,
 }
 
 impl Finding {

@@ -22,6 +22,7 @@ mod platform;
 mod saved;
 mod sentence;
 mod severity;
+mod source;
 mod story;
 mod subject;
 mod system;
@@ -54,12 +55,16 @@ pub use overview::EventRow;
 pub use overview::{
     Event, Headline, Line, Mark, Pause, ServerHistory, ServerRun, ServiceHistory, ServiceRun,
 };
+#[doc(hidden)]
+pub use phrase::Statement;
 pub use phrase::{Phrase, Verb};
 pub use platform::{Join, Placed, Platform, PodRow, PodRun};
 pub use saved::Saved;
 use saved::word::{self, Word};
 pub use sentence::{Piece, Sentence};
 pub use severity::Severity;
+#[doc(hidden)]
+pub use source::SourceCoverage;
 pub use story::{Good, Step, Story};
 pub use subject::Subject;
 pub use system::{
@@ -124,7 +129,7 @@ pub struct Report {
 
 impl Report {
     /// The version of the reports that this release writes.
-    pub const VERSION: &'static str = "1.2";
+    pub const VERSION: &'static str = "1.3";
 
     /// The findings whose id starts like this.
     pub fn findings_with(&self, start: &str) -> Vec<&Finding> {
@@ -229,7 +234,7 @@ impl Problem {
 }
 
 /// Everything about one system.
-#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 pub struct SystemReport {
     /// Label.
     pub system: String,
@@ -242,6 +247,10 @@ pub struct SystemReport {
     /// Findings in the order in which to read them.
     #[serde(default)]
     pub events: Vec<Event>,
+    /// The kinds of evidence that were judged, and what each can show.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub sources: Vec<SourceCoverage>,
     /// Epochs in the order of the timeline.
     pub epochs: Vec<EpochRow>,
     /// Runs of the epochs that the report covers, if a time range leaves out others.

@@ -56,6 +56,15 @@ impl Verb {
     }
 }
 
+/// The parts of a claim that several subjects can have in common.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub struct Statement<'a> {
+    pub(super) verb: Verb,
+    pub(super) what: &'a Phrase,
+    pub(super) detail: Option<&'a Phrase>,
+}
+
 /// Words with a place for the name of the subject, which the engine fills in.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Phrase {

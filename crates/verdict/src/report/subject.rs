@@ -146,6 +146,30 @@ impl Subject {
         matches!(self, Self::Account { .. } | Self::User { .. })
     }
 
+    /// The stream of a consumer.
+    #[doc(hidden)]
+    pub fn stream(&self) -> Option<Self> {
+        let Self::Consumer { account, account_id, domain, cluster, stream, .. } = self.clone()
+        else {
+            return None;
+        };
+        Some(Self::Stream { account, account_id, domain, cluster, stream })
+    }
+
+    /// The account that it belongs to.
+    #[doc(hidden)]
+    pub fn account(&self) -> Option<Self> {
+        match self {
+            Self::Service { account, account_id, .. }
+            | Self::User { account, account_id, .. }
+            | Self::Stream { account, account_id, .. }
+            | Self::Consumer { account, account_id, .. } => {
+                Some(Self::Account { account: account.clone(), account_id: account_id.clone() })
+            }
+            _ => None,
+        }
+    }
+
     /// Its own name, without what it belongs to.
     pub fn short_name(&self) -> &str {
         match self {

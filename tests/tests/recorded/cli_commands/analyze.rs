@@ -197,7 +197,7 @@ fn several_reports_are_written_at_once() {
     assert_eq!(ran.code, 1, "{ran:?}");
     assert_eq!(fs::read_to_string(text).unwrap(), ran.stdout);
     let report = schema::parse(schema::REPORT, &fs::read_to_string(json).unwrap());
-    assert_eq!(report["version"], "1.2");
+    assert_eq!(report["version"], "1.3");
 }
 
 #[test]

@@ -120,7 +120,10 @@ fn a_waiting_pod_says_why_its_server_is_not_back() {
     ticket.tells("HINT_001", "ImagePullBackOff", &["image nats:2.14.7-alpine exists"]);
     ticket.unschedulable("nats-2");
     let report = ticket.tells("HINT_001", "Unschedulable", &["why no node can take it"]);
-    assert!(!finding(&report, "PLATFORM_001")["explained_by"].is_null());
+    assert_eq!(
+        finding(&report, "HINT_001")["explained_by"],
+        finding(&report, "PLATFORM_001")["id"]
+    );
 }
 
 #[test]

@@ -7,11 +7,12 @@ use smol_str::SmolStr;
 
 use super::read::Sample;
 use crate::engine::display::show_name;
-use crate::report::{Amount, Contributor, Finding, Sentence, Subject};
+use crate::engine::episode::Episode;
+use crate::report::{Amount, Contributor, Sentence, Subject};
 
 const MOST: usize = 3;
 
-pub(super) fn add(finding: &mut Finding, sample: &Sample, names: &BTreeMap<SmolStr, SmolStr>) {
+pub(super) fn add(finding: &mut Episode, sample: &Sample, names: &BTreeMap<SmolStr, SmolStr>) {
     let Some(measure) = finding.measure.as_mut().filter(|it| it.contributors.is_empty()) else {
         return;
     };
@@ -36,6 +37,7 @@ pub(super) fn add(finding: &mut Finding, sample: &Sample, names: &BTreeMap<SmolS
     sizes.truncate(MOST);
     for (size, stream) in &sizes {
         let mut subject = (*stream).clone();
+        show_name(&mut subject, &sample.names);
         show_name(&mut subject, names);
         let mut says = Sentence::default().name(subject.short_name());
         let namesakes = sizes.iter().filter(|(_, it)| it.short_name() == subject.short_name());

@@ -7,6 +7,7 @@
 //! | `rows`, `flags` | make rows from the last sample, and mark them with findings |
 //! | `rank`, `tables` | rank the rows, and choose those that are listed |
 //! | `counts`, `notes` | make the overview |
+//! | `logged` | makes tables from logs, where there is no epoch |
 //! | `topology` | makes the map |
 //! | `contributors` | names the largest streams in findings about storage |
 //!
@@ -16,6 +17,7 @@ mod contributors;
 mod counts;
 mod flags;
 mod history;
+mod logged;
 mod notes;
 mod rank;
 mod read;
@@ -30,9 +32,11 @@ use std::sync::Arc;
 use nats_hindsight_model::clusters::Clusters;
 use smol_str::SmolStr;
 
+pub(super) use logged::tables_of_logs;
 pub(super) use read::Sample;
 pub(super) use sampler::{Sampler, shared_columns};
 
+use super::episode::Episode;
 use super::options::Extent;
 use super::roll::Presence;
 use crate::report::{Overview, Subject, SystemReport};
@@ -75,7 +79,18 @@ impl Figures {
         self.last = Some((sample, context.epoch));
     }
 
-    /// Adds the figures to a report whose findings are final and still know accounts by id.
+    /// Names what makes up the measure of an episode.
+    pub(super) fn add_contributors(
+        &self,
+        episode: &mut Episode,
+        names: &BTreeMap<SmolStr, SmolStr>,
+    ) {
+        if let Some((sample, _)) = &self.last {
+            contributors::add(episode, sample, names);
+        }
+    }
+
+    /// Adds the figures to a report whose findings are final.
     pub(super) fn complete(
         &self,
         report: &mut SystemReport,
@@ -101,6 +116,5 @@ impl Figures {
         let all_rows = extent == Extent::AllRows;
         report.tables = Some(tables::Maker { moment: &moment, names, pauses, all_rows }.tables());
         report.topology = Some(topology::topology(&moment, names));
-        report.findings.iter_mut().for_each(|it| contributors::add(it, sample, names));
     }
 }

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 
 use super::read::Server;
 use super::rows::Moment;
+use crate::internal::Trouble;
 use crate::report::{Sentence, Subject};
 use crate::words::{no_less_than, quantity};
 
@@ -47,7 +48,8 @@ fn unattended(moment: &Moment<'_>) -> Option<Sentence> {
 
 fn slow_consumers(moment: &Moment<'_>) -> Option<Sentence> {
     let all = moment.sample.servers.iter().filter(|it| it.values.slow_consumers > Some(0));
-    let all: Vec<_> = all.filter(|it| !moment.flags.has(&it.subject, &["SERVER_004"])).collect();
+    let all: Vec<_> =
+        all.filter(|it| !moment.flags.has(&it.subject, &[Trouble::SlowConsumer])).collect();
     let first = all.iter().min_by_key(|it| Reverse(it.values.slow_consumers))?;
     let count = quantity(first.values.slow_consumers?, "slow consumer", "slow consumers");
     let ago = first.values.uptime_ns.map(|it| format!(" {} ago", uptime(it))).unwrap_or_default();
@@ -62,8 +64,11 @@ fn slow_consumers(moment: &Moment<'_>) -> Option<Sentence> {
 
 fn young(moment: &Moment<'_>) -> Option<Sentence> {
     let servers = &moment.sample.servers;
-    let untold =
-        servers.iter().filter(|it| !moment.flags.has(&it.subject, &["SERVER_008", "HINT_001"]));
+    let untold = servers.iter().filter(|it| {
+        !moment
+            .flags
+            .has(&it.subject, &[Trouble::Restart, Trouble::RestartLoop, Trouble::ServerDown])
+    });
     let aged = untold.filter_map(|server| Some((server.values.uptime_ns?, server)));
     let (own, youngest) = aged.min_by_key(|(uptime, _)| *uptime)?;
     let is_peer = |other: &&Server| match (&other.subject, &youngest.subject) {

@@ -3,12 +3,14 @@
 use std::collections::BTreeSet;
 
 use nats_hindsight_model::decode::{DecodeCache, load};
+use nats_hindsight_model::epoch::Epoch;
 use nats_hindsight_model::intake::EpochIndex;
 use nats_hindsight_model::rows::{Declared, Layout};
 use nats_hindsight_model::{JoinCache, View};
 use nats_hindsight_snapshot::Endpoints;
 
 use super::read::{self, Detail, Sample};
+use crate::changes::{self, State};
 use crate::check::Check;
 use crate::engine::judge::GENERATION;
 use crate::engine::options::Extent;
@@ -21,6 +23,8 @@ pub(crate) struct Sampler {
     /// If the selected checks read less than a sample needs, epochs are decoded a second time with this cache.
     /// Reading further endpoints or rows for the checks could change their verdicts, or the problems in the report.
     own: Option<DecodeCache>,
+    /// Whether the state of each epoch is taken, to find what changed.
+    follows_changes: bool,
 }
 
 impl Sampler {
@@ -29,7 +33,22 @@ impl Sampler {
             let cache = DecodeCache::default().without_copies();
             cache.with_layout(Layout::new(read::columns()))
         };
-        Self { extent, shown, own: (!covers(checks)).then(own) }
+        Self { extent, shown, own: (!covers(checks)).then(own), follows_changes: false }
+    }
+
+    /// Also takes the state of each epoch. Unless that is required, it is not worth decoding epochs twice.
+    pub(crate) fn following_changes(self, is_required: bool) -> Self {
+        Self { follows_changes: is_required || self.own.is_none(), ..self }
+    }
+
+    pub(crate) fn state(
+        &self,
+        index: &EpochIndex,
+        epoch: &Epoch,
+        view: &View<'_>,
+    ) -> Option<State> {
+        self.follows_changes
+            .then(|| if self.own.is_some() { State::read(index) } else { State::of(epoch, view) })
     }
 
     /// The sample of an epoch, if one is wanted. `view` shows all that was decoded for the checks.
@@ -62,7 +81,7 @@ fn covers(checks: &[&'static Check]) -> bool {
 /// The columns to decode for samples along with those of the checks. They are the same for every extent, so that all
 /// outputs rest on the same rows.
 pub(crate) fn shared_columns(checks: &[&'static Check]) -> Vec<&'static Declared> {
-    if covers(checks) { read::columns().collect() } else { Vec::new() }
+    if covers(checks) { read::columns().chain(changes::columns()).collect() } else { Vec::new() }
 }
 
 #[cfg(test)]

@@ -1,72 +1,92 @@
-//! Adds what server logs show to the report of a system, after its epochs are judged.
+//! Server logs as a source of episodes.
 //!
 //! | module | does |
 //! |---|---|
 //! | `axis` | places exact times among the epochs, and makes slices where there is no epoch |
-//! | `hear` | lets the checks judge the logs, and knows what the epochs said of the same subjects |
-//! | `join` | gives the findings of the epochs their exact times, their evidence and their cause |
-//! | `own` | makes a finding of every other episode |
+//! | `rule` | lets one check judge the logs, and places what it finds on the axis |
+//! | `verdicts` | keeps the verdicts of that check by subject and epoch, and counts them |
 //! | `rows` | lists the logs, and the lines that no finding is about |
 //! | `alone` | describes a system of which there are only logs |
 
 mod alone;
 mod axis;
-mod hear;
-mod join;
-mod own;
 mod rows;
+mod rule;
+mod verdicts;
 
-use nats_hindsight_model::logs::{Clock, SystemLogs};
-use nats_hindsight_model::order::Order as _;
+use std::collections::BTreeMap;
 
 pub(super) use axis::slices;
-pub(super) use hear::Heard;
+use nats_hindsight_model::logs::{Clock, SystemLogs};
 
+use super::conclude::{Context, Episodes, Source};
+use super::episode::Episode;
+use super::figures::tables_of_logs;
 use super::fold::Fold;
-use super::options::Options;
-use super::range::Range;
-use super::report::order;
-use crate::report::{EpochRow, SystemReport};
+use super::options::Extent;
+use crate::report::{EpochRow, SourceCoverage, SystemReport};
 use axis::Axis;
+use rows::ReportedLines;
+use verdicts::Verdicts;
 
-/// The endpoint of evidence from a log.
-pub(super) const LOG: &str = "LOG";
-
-/// The logs of a system while its report is made.
-pub(super) struct Witness<'a> {
+pub(super) struct Logs<'a> {
     logs: &'a SystemLogs,
+    /// What the checks said of the epochs.
+    fold: &'a Fold<'a>,
     axis: Axis,
-    heard: Vec<Heard>,
+    /// By the code of the check.
+    verdicts: BTreeMap<&'static str, Verdicts>,
+    reported: ReportedLines,
 }
 
-impl<'a> Witness<'a> {
-    /// `fold` still has the verdicts of all epochs.
-    pub(super) fn of(logs: &'a SystemLogs, epochs: &[EpochRow], fold: &Fold<'_>) -> Self {
-        let axis = Axis::of(epochs, logs);
-        Self { logs, heard: hear::all(logs, &axis, fold), axis }
+impl<'a> Logs<'a> {
+    pub(super) fn new(logs: &'a SystemLogs, epochs: &[EpochRow], fold: &'a Fold<'a>) -> Self {
+        Self {
+            logs,
+            fold,
+            axis: Axis::of(epochs, logs),
+            verdicts: BTreeMap::new(),
+            reported: ReportedLines::default(),
+        }
+    }
+}
+
+impl Source for Logs<'_> {
+    fn episodes(&mut self, known: &Episodes) -> Vec<Episode> {
+        let checks = self.fold.options.selected_for_logs();
+        checks.into_iter().flat_map(|check| self.judge(check, known)).collect()
     }
 
-    /// Completes a report that has the findings of its epochs.
-    pub(super) fn add_to(
-        self,
-        report: &mut SystemReport,
-        options: &Options,
-        (range, with_figures): (&Range, bool),
-    ) {
-        let Self { logs, axis, heard } = self;
-        let mut told = rows::Told::default();
-        for mut heard in heard {
-            join::into_findings(&mut heard, &mut report.findings, &axis, &mut told);
-            own::add(heard, report, (options, &axis, with_figures), &mut told);
+    fn complete(&mut self, own: Vec<Episode>) -> Vec<Episode> {
+        let mut groups: BTreeMap<_, Vec<Episode>> = BTreeMap::new();
+        for episode in own {
+            groups.entry((episode.check.code, episode.subject.clone())).or_default().push(episode);
         }
-        report.findings.retain(|finding| range.touches(finding));
-        report.findings.order_by(|a, b| order(a).cmp(&order(b)));
-        report.checks.order_by_key(|totals| totals.code);
-        (report.logs, report.unknown_lines) = rows::of(logs, &axis, &told);
-        if axis.is_sliced {
-            alone::describe(report, logs, &axis);
-            if let Clock::Of(server) = &logs.scenes[0].clock {
+        let mut all = Vec::new();
+        for ((code, subject), episodes) in groups {
+            if let Some(verdicts) = self.verdicts.get_mut(code) {
+                all.extend(verdicts.add_findings(&subject, episodes));
+            }
+        }
+        all
+    }
+
+    fn describe(&self, report: &mut SystemReport, context: &Context<'_>) {
+        for (code, verdicts) in &self.verdicts {
+            verdicts.count(code, &mut report.checks);
+        }
+        (report.logs, report.unknown_lines) = rows::of(self.logs, &self.axis, &self.reported);
+        report.sources.push(SourceCoverage::of_logs(report.logs.len()));
+        if self.axis.is_sliced {
+            alone::describe(report, self.logs, &self.axis);
+            if let Clock::Of(server) = &self.logs.scenes[0].clock {
                 report.clock = Some(server.to_string());
+            }
+            if let (Extent::AllRows, Some(epoch)) = (context.extent, context.range.last_epoch()) {
+                // Logs on other clocks count for the last slice.
+                let until =
+                    if epoch == self.axis.last() { i64::MAX } else { self.axis.time(epoch) + 999 };
+                report.tables = Some(tables_of_logs(self.logs, &report.findings, epoch, until));
             }
         }
         report.overview.notes.extend(rows::notes(&report.logs));

@@ -37,9 +37,9 @@ impl Times {
 
 /// The times of the episodes that the report tells, by the kinds of line that they quote.
 #[derive(Default)]
-pub(super) struct Told(BTreeMap<Kind, Vec<(i64, i64)>>);
+pub(super) struct ReportedLines(BTreeMap<Kind, Vec<(i64, i64)>>);
 
-impl Told {
+impl ReportedLines {
     pub(super) fn add(&mut self, episode: &Episode) {
         for quote in &episode.quotes {
             let time = (
@@ -51,7 +51,11 @@ impl Told {
     }
 }
 
-pub(super) fn of(logs: &SystemLogs, axis: &Axis, told: &Told) -> (Vec<LogRow>, Vec<UnknownLine>) {
+pub(super) fn of(
+    logs: &SystemLogs,
+    axis: &Axis,
+    told: &ReportedLines,
+) -> (Vec<LogRow>, Vec<UnknownLine>) {
     let by_kind: BTreeMap<Kind, Times> =
         told.0.iter().map(|(kind, all)| (*kind, Times::of(all.clone()))).collect();
     let mut rows = Vec::new();

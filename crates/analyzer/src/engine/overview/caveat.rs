@@ -9,11 +9,13 @@ use smol_str::SmolStr;
 
 use super::unread::Unread;
 use crate::engine::roll::{Absence, Absent, Lack, Presence};
-use crate::report::{Closed, EpochRow, Finding, Invocation, Sentence, Step, Subject, SystemReport};
+use crate::internal::Trouble;
+use crate::registry::Rules;
+use crate::report::{
+    Closed, EpochRow, Exception, Finding, Invocation, Sentence, Step, Subject, SystemReport,
+};
 use crate::words::{between, count};
 
-/// The check that reports a server that does not answer.
-pub(super) const SERVER_LOST: &str = "HINT_001";
 /// Most names in a list, and one more if it is the last.
 const NAMES: usize = 3;
 /// Epochs of two collectors that are at most this far apart show the same moment.
@@ -27,7 +29,7 @@ pub(crate) struct Caveat {
     last: usize,
     unread: Unread,
     /// What the input has, if it has no epoch.
-    only: Option<&'static str>,
+    only: Option<String>,
     /// The streams and consumers that were judged, if no server was.
     pub(super) judged: Vec<Subject>,
 }
@@ -39,12 +41,12 @@ impl Caveat {
             report.epochs.iter().zip(presences.iter().map(Arc::as_ref)).take(last + 1).collect();
         let mut presence = at_end(&epochs).cloned().unwrap_or_default();
         presence.absent.retain(|server| !is_explained(server, report));
-        let only = report.has_only_logs().then(|| match &report.platform {
-            _ if report.has_only_platform() => {
-                "Only Kubernetes objects: nothing here shows NATS itself"
+        let only = report.lacks_state().then(|| {
+            if report.lacks_nats() {
+                format!("Only {}: nothing here shows NATS itself", report.source_names())
+            } else {
+                format!("Only {} were checked", report.source_names())
             }
-            Some(_) => "Only logs and Kubernetes objects were checked",
-            None => "Only logs were checked",
         });
         Self { presence, last, only, ..Self::default() }
     }
@@ -102,7 +104,7 @@ impl Caveat {
         }
         all.extend(self.checked());
         all.extend(lacks.iter().filter_map(|lack| self.lacking(lack)));
-        all.extend(self.only.map(Sentence::from));
+        all.extend(self.only.as_deref().map(Sentence::from));
         all.splice(0..0, self.unread.troubles());
         all.extend(self.unread.files());
         all.iter().fold(Sentence::default(), |text, next| joined(text, &next.clone().text(".")))
@@ -208,16 +210,22 @@ fn at_end<'a>(epochs: &[(&EpochRow, &'a Presence)]) -> Option<&'a Presence> {
 /// Whether a server that left is no loss: another took its place, or the configuration accepts it.
 fn is_explained(server: &Absent, report: &SystemReport) -> bool {
     let is_replaced = |finding: &Finding| {
-        finding.is_current() && is_about(finding, server) && finding.details["kind"] == "replaced"
+        finding.is_current()
+            && is_about(finding, server)
+            && finding.claim.circumstances().kind == "replaced"
     };
-    let mut exceptions = report.exceptions.iter().filter(|one| one.code == SERVER_LOST);
+    let is_accepted = |one: &Exception| {
+        is(&one.subject, server)
+            && Rules::default()
+                .find(one.code)
+                .is_ok_and(|check| check.profile().trouble == Trouble::ServerDown)
+    };
     matches!(server.absence, Absence::Silent | Absence::Gone)
-        && (report.findings.iter().any(is_replaced)
-            || exceptions.any(|one| is(&one.subject, server)))
+        && (report.findings.iter().any(is_replaced) || report.exceptions.iter().any(is_accepted))
 }
 
 fn is_about(finding: &Finding, server: &Absent) -> bool {
-    finding.code == SERVER_LOST && is(&finding.subject, server)
+    finding.trouble == Trouble::ServerDown && is(&finding.subject, server)
 }
 
 fn is(subject: &Subject, absent: &Absent) -> bool {

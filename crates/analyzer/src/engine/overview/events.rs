@@ -6,19 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use nats_hindsight_model::order::{IntoMap as _, Order as _};
 
 use super::advice::{self, Asset, Passed};
-use super::causes::offline_servers;
 use super::names::Names;
 use super::rows::{Alike, Row, Series, series};
-use crate::report::{Event, Finding, Line, Severity};
+use crate::internal::{Relation, Role};
+use crate::report::{Event, Finding, Line, Severity, Subject};
 
 /// More rows than this that differ only in their times and details are one row.
 const APART: usize = 3;
-
-/// The check of lost data, which leads among events of one severity.
-const LOST_DATA: &str = "HINT_024";
-
-/// Checks on what could happen with a release. What did happen comes first.
-const RISKS: [&str; 2] = ["HINT_029", "HINT_031"];
 
 /// The rows of one event.
 #[derive(Default)]
@@ -44,7 +38,9 @@ pub(super) fn events(findings: &[Finding], names: &Names, passed: &Passed) -> Ve
     let mut events: Vec<Event> =
         alone.chain(joined).filter_map(|(causes, effects)| event(causes, effects, names)).collect();
     events.extend(advice::events(advised, names, passed));
-    events.order_by(|a, b| order(a).cmp(&order(b)));
+    let roles: BTreeMap<&str, Role> =
+        findings.iter().map(|finding| (finding.code, finding.role)).into_map();
+    events.order_by(|a, b| order(a, &roles).cmp(&order(b, &roles)));
     events
 }
 
@@ -65,8 +61,7 @@ fn by_cause<'a>(series: &'a [Series<'a>]) -> (Vec<Rows<'a>>, Vec<Asset<'a>>) {
     let others = || series.iter().enumerate().filter(|(at, _)| !is_advised.contains(at));
     let mut nodes = BTreeMap::new();
     for (at, one) in others() {
-        let platform = &one.last().details["platform"];
-        if let Some(node) = platform["node"].as_str().filter(|_| platform["node_lost"] == true) {
+        if let Some(node) = &one.last().claim.circumstances().lost_node {
             groups.join(at, *nodes.entry(node).or_insert(at));
         }
         if !is_cause[at] {
@@ -89,6 +84,15 @@ fn by_cause<'a>(series: &'a [Series<'a>]) -> (Vec<Rows<'a>>, Vec<Asset<'a>>) {
         also: all.into_iter().filter(|at| *at != root).map(|at| &series[at]).collect(),
     };
     (events.into_values().collect(), advised.into_iter().map(asset).collect())
+}
+
+/// The servers without a reply that the peers in a Raft group do not hear at the end. A single archive has no finding
+/// about such a server, because it never showed that it was there.
+pub(super) fn offline_servers(finding: &Finding) -> impl Iterator<Item = &Subject> {
+    let known = finding.claim.circumstances();
+    known.related_by(Relation::MissingPeer).filter(|server| {
+        finding.is_current() && known.silent_peers.iter().any(|name| name == server.short_name())
+    })
 }
 
 /// The causes that are advice and explain only advice, each with itself and its effects.
@@ -164,7 +168,7 @@ pub(super) fn event<'a>(
 
 /// The worst first; among equals what lasts, lost data, what had the most effects, and then what began last. The risks
 /// of a release come after all other warnings, and advice comes last, by its gain.
-fn order(event: &Event) -> impl Ord + '_ {
+fn order<'a>(event: &'a Event, roles: &BTreeMap<&str, Role>) -> impl Ord + use<'a> {
     let serious = || event.lines.iter().filter(|line| line.severity > Severity::Info);
     let newest = event.lines.iter().map(|line| line.since.epoch).max();
     let advice = event.lines.iter().all(is_advice);
@@ -173,8 +177,8 @@ fn order(event: &Event) -> impl Ord + '_ {
         .first()
         .filter(|_| advice)
         .and_then(|line| advice::worth(line.advice.as_ref()?));
-    let has_happened = serious().any(|line| !RISKS.contains(&line.code));
-    let is_loss = serious().any(|line| line.code == LOST_DATA);
+    let has_happened = serious().any(|line| !roles[line.code].is_risk());
+    let is_loss = serious().any(|line| roles[line.code] == Role::DataLoss);
     let weight = (has_happened, weight(event), is_loss, gain, serious().count(), newest);
     (advice, Reverse(weight), &event.root)
 }

@@ -23,7 +23,7 @@ pub(super) fn headline(
 ) -> Headline {
     let lead = events.first().filter(|event| !event.is_advice);
     let is_judged = report.checks.iter().any(|check| check.ok + check.finding > 0);
-    let has_nothing = !is_judged && report.unproven.is_empty() && !report.has_only_logs();
+    let has_nothing = !is_judged && report.unproven.is_empty() && !report.lacks_state();
     let nothing = Sentence::from(if has_nothing { "Nothing could be checked." } else { "" });
     let is_urgent = lead.is_some_and(|lead| lead.open && lead.severity > Severity::Info);
     // What is only suspected need not qualify what is proven and urgent.
@@ -36,7 +36,7 @@ pub(super) fn headline(
     let step = story.steps.first().filter(|step| !step.finding.as_ref().is_some_and(is_suggestion));
     Headline {
         says: match lead {
-            Some(lead) if report.has_only_platform() => {
+            Some(lead) if report.lacks_nats() => {
                 joined(caveat.clone(), &lead.sentence().capitalized().text("."))
             }
             Some(lead) if is_urgent => {
@@ -76,7 +76,7 @@ fn with_lead(
     if lead.severity > Severity::Info && lead.findings().all(|finding| of_input.tells(finding)) {
         return joined(of_input.sentences(&[]), before);
     }
-    let says = with_reason(lead).capitalized().text(".");
+    let says = lead.sentence().capitalized().text(".");
     let named =
         lead.origin().into_iter().filter(|finding| of_input.names(finding)).map(|it| &it.subject);
     let mut said: Vec<&Subject> = named.chain(lead.offline.iter().copied()).collect();
@@ -90,20 +90,6 @@ fn with_lead(
         joined("No warnings.".into(), &says)
     } else {
         joined(caveat, &says)
-    }
-}
-
-/// The sentence of an event, with the reason that Kubernetes gives if its detail did not fit.
-fn with_reason(event: &Told<'_>) -> Sentence {
-    let says = event.sentence();
-    let mut reasons = event.findings().filter_map(|it| {
-        it.details["platform"]["reason"]
-            .as_str()
-            .filter(|reason| it.says.to_string().contains(reason))
-    });
-    match reasons.next().filter(|reason| !says.to_string().contains(reason)) {
-        Some(reason) => says.text(" (").name(reason).text(")"),
-        None => says,
     }
 }
 
@@ -126,7 +112,7 @@ fn all_clear(report: &SystemReport) -> Sentence {
 
 /// What was checked, if that was only streams and consumers.
 fn without_findings(report: &SystemReport, of_input: &Caveat) -> Sentence {
-    if !report.logs.is_empty() && report.has_only_logs() && report.findings.is_empty() {
+    if !report.logs.is_empty() && report.lacks_state() && report.findings.is_empty() {
         return logs::without_findings(report);
     }
     if of_input.judged.is_empty() || !report.findings.is_empty() || !report.unproven.is_empty() {
@@ -218,7 +204,7 @@ fn also(events: &[Told<'_>], report: &SystemReport, of_input: &Caveat, is_clear:
         (all, _) if all == critical => format!(" There are {all} more critical problems."),
         (all, _) => format!(" There are {all} more problems, {critical} of them critical."),
     };
-    let also = Sentence::from(label).then(&with_reason(next)).text(".").text(&more);
+    let also = Sentence::from(label).then(&next.sentence()).text(".").text(&more);
     joined(joined(also, &calm), &suggestions(events))
 }
 

@@ -66,7 +66,7 @@ pub(super) fn not_seen(report: &SystemReport) -> Vec<Sentence> {
             .then(&files)
             .text(", so shutdowns and recoveries may be missing")
     }));
-    if report.has_only_logs() {
+    if report.lacks_state() {
         all.push(
             "most checks need a recording of `hindsight collect` or `nats audit gather`".into(),
         );

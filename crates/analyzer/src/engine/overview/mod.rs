@@ -3,14 +3,13 @@
 //! | module | does |
 //! |---|---|
 //! | `says`, `steps`, `names` | put the claim of each finding into words and commands |
-//! | `causes`, `events`, `rows` | link findings to their causes, and group them into events |
+//! | `events`, `rows` | group linked findings into events |
 //! | `advice` | folds what could be better into a few rows, each with its gain |
 //! | `told`, `since` | make the clauses and the times of an event |
 //! | `story`, `plan`, `good` | tell the worst event with its steps, or what looks good |
 //! | `headline`, `caveat`, `unread`, `not_seen`, `logs`, `range`, `totals` | say what to know first, and what the input lacks |
 
 mod advice;
-mod causes;
 mod caveat;
 mod events;
 mod good;
@@ -30,34 +29,25 @@ mod told;
 mod totals;
 mod unread;
 
-pub(super) use advice::{Passed, advises};
+pub(super) use advice::Passed;
 pub(super) use caveat::Caveat;
 pub(super) use histories::{Histories, Joins};
 pub(super) use names::Names;
+pub(super) use says::put_into_words;
 pub(super) use unread::Unread;
 
 use told::Told;
 
-use crate::report::{Finding, SystemReport};
+use crate::report::SystemReport;
 
 /// Completes a report whose findings and unknowns are final, and whose subjects have their names.
 pub(super) fn complete(report: &mut SystemReport, caveat: &Caveat, passed: &Passed) {
-    let end = report.end().to_owned();
-    let names = explain(&mut report.findings, &end);
+    let names =
+        Names::in_claims(report.findings.iter().map(|finding| (&finding.subject, &finding.claim)));
     report.events = events::events(&report.findings, &names, passed);
     let events = Told::all(report, &names, &|server| caveat.misses(server));
     let story = story::story(report, &events, caveat);
     let headline = headline::headline(report, &events, &story, caveat);
     (report.story, report.headline) = (story, headline);
     range::limit_headline(report);
-}
-
-/// Adds to findings their sentences and causes. `end` is the time of the last epoch.
-pub(super) fn explain(findings: &mut [Finding], end: &str) -> Names {
-    let names = Names::in_findings(findings);
-    for finding in findings.iter_mut() {
-        says::complete(finding, &names, end);
-    }
-    causes::link(findings);
-    names
 }

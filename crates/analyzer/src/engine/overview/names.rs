@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use smol_str::SmolStr;
 
-use crate::report::{Finding, Sentence, Subject};
+use crate::report::{Claim, Sentence, Subject};
 
 /// Most names in a list, and one more if it is the last.
 const NAMES: usize = 3;
@@ -35,19 +35,14 @@ impl Names {
         Self { has_accounts: accounts.len() > 1, shared, alone: BTreeSet::new() }
     }
 
-    /// The same for the subjects of findings. One about a cluster may list its only server.
-    pub(super) fn in_findings(findings: &[Finding]) -> Self {
-        let alone = findings.iter().filter_map(|finding| {
-            match (&finding.subject, finding.details["servers"].as_array()?.as_slice()) {
-                (Subject::Cluster { cluster }, [only]) if only == cluster.as_str() => {
-                    Some(cluster.clone())
-                }
-                _ => None,
-            }
-        });
+    /// The same for the subjects of claims, which know whether a cluster is a single server.
+    pub(in crate::engine) fn in_claims<'a>(
+        claims: impl Iterator<Item = (&'a Subject, &'a Claim)> + Clone,
+    ) -> Self {
+        let alone = claims.clone().filter(|(_, claim)| claim.circumstances().is_standalone);
         Self {
-            alone: alone.collect(),
-            ..Self::among(findings.iter().map(|finding| &finding.subject))
+            alone: alone.map(|(subject, _)| subject.short_name().into()).collect(),
+            ..Self::among(claims.map(|(subject, _)| subject))
         }
     }
 

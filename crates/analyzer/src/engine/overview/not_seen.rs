@@ -20,7 +20,7 @@ pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence>
     all.extend(totals::selection(report).map(|checks| format!("only {checks} ran").into()));
     all.extend(logs::not_seen(report));
     all.extend(platform(report));
-    if report.has_only_logs() {
+    if report.lacks_state() {
         return all;
     }
     if report.epochs.len() == 1 && report.logs.is_empty() {

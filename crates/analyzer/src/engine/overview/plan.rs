@@ -15,7 +15,7 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
     let serious = events.iter().take_while(|event| event.severity > Severity::Info).count();
     let (serious, mild) = events.split_at(serious);
     let mut all: Vec<Step> =
-        caveat.first_step().filter(|_| report.has_only_platform()).into_iter().collect();
+        caveat.first_step().filter(|_| report.lacks_nats()).into_iter().collect();
     if let Some((lead, rest)) = serious.split_first() {
         let (mut urgent, over): (Vec<_>, Vec<_>) = rest.iter().partition(|event| event.is_urgent());
         // A lost server often is the cause of what no link ties to it.

@@ -7,15 +7,15 @@ use nats_hindsight_model::order::Order as _;
 
 use super::advice;
 use super::names::{Names, rank};
-use super::says::{sentence, together};
-use crate::report::{Finding, Line, Mark, Sentence, Severity, Subject, VerdictRun};
+use super::says::together;
+use crate::report::{Finding, Line, Mark, Severity, Statement, Subject, VerdictRun};
 
 /// The findings of one check about one subject, in the order in which they began.
 pub(super) struct Series<'a>(pub(super) Vec<&'a Finding>);
 
 /// What series have in common that read alike: check, words, severity, times and verdicts.
 pub(super) type Alike<'a> =
-    (&'a str, String, Severity, Vec<(usize, Option<usize>)>, &'a [VerdictRun]);
+    (&'a str, Statement<'a>, Severity, Vec<(usize, Option<usize>)>, &'a [VerdictRun]);
 
 pub(super) fn series(findings: &[Finding]) -> Vec<Series<'_>> {
     let mut all: BTreeMap<_, Vec<&Finding>> = BTreeMap::new();
@@ -23,7 +23,7 @@ pub(super) fn series(findings: &[Finding]) -> Vec<Series<'_>> {
         // A log may show a crash and later a clean restart of one server, and the last must not stand for both.
         let has_kinds =
             finding.last_seen.at.is_some() || matches!(finding.subject, Subject::Workload { .. });
-        let kind = has_kinds.then(|| (finding.details["kind"].as_str(), finding.worst_severity));
+        let kind = has_kinds.then(|| (&finding.claim.circumstances().kind, finding.worst_severity));
         all.entry((finding.code, &finding.subject, kind)).or_default().push(finding);
     }
     let in_order = |mut findings: Vec<_>| {
@@ -47,23 +47,25 @@ impl<'a> Series<'a> {
 
     /// Whether it only ever said what could be better.
     pub(super) fn is_advice(&self) -> bool {
-        self.0.iter().all(|finding| advice::advises(finding.code, finding.worst_severity))
+        self.0.iter().all(|finding| finding.role.advises(finding.worst_severity))
     }
 
     /// What the last finding says of any subject, without its detail.
-    pub(super) fn words(&self) -> String {
-        let last = self.last();
-        let any = Sentence::from(last.subject.kind());
-        last.claim.short(&any, true, last.closed.is_some()).to_string()
+    pub(super) fn words(&self) -> (&'static str, Statement<'a>) {
+        (self.last().subject.kind(), self.last().claim.statement())
     }
 
     pub(super) fn alike(&self) -> Alike<'a> {
         let last = self.last();
-        let any = Sentence::from("…");
-        let words = sentence(&last.claim, &any, true, last.closed.is_some());
         let end = |finding: &Finding| finding.closed.as_ref().map(|closed| closed.moment.epoch);
         let times = self.0.iter().map(|finding| (finding.opened.moment.epoch, end(finding)));
-        (last.code, words.to_string(), self.severity(), times.collect(), &last.verdicts)
+        (
+            last.code,
+            last.claim.detailed_statement(),
+            self.severity(),
+            times.collect(),
+            &last.verdicts,
+        )
     }
 
     /// What is known of each epoch. While a finding lasts, another collector may call the subject

@@ -6,29 +6,34 @@ use nats_hindsight_verdict::platform::KUBERNETES;
 
 use super::names::Names;
 use super::steps;
-use crate::engine::logs::LOG;
+use crate::internal::LOG;
 use crate::report::{Evidence, Finding, Piece, Sentence, Subject};
 use crate::verdict::Claim;
 
 /// Most endpoints and servers that are named as the source.
 const SOURCES: usize = 3;
 
-/// `end` is the time of the last epoch.
-pub(super) fn complete(finding: &mut Finding, names: &Names, end: &str) {
+/// Gives a finding its sentences and steps. `end` is the time of the last epoch.
+pub(in crate::engine) fn put_into_words(
+    mut finding: Finding,
+    first_claim: Option<&Claim>,
+    names: &Names,
+    end: &str,
+) -> Finding {
     let subject = names.of(&[&finding.subject]);
     finding.says = sentence(&finding.claim, &subject, false, finding.closed.is_some());
     if finding.summary.is_empty() {
         finding.summary = finding.says.to_string();
     }
-    steps::complete(finding, &subject, end);
-    finding.sure = finding.claim.certainty(finding.evidence.len());
+    steps::complete(&mut finding, &subject, end);
     if !finding.claim.says_how_sure() && !finding.evidence.is_empty() {
         finding.sure.because = format!("shown by {}", sources(finding.evidence.iter()));
     }
-    if let Some(first) = finding.first_claim.take() {
-        let said = sentence(&first, &subject, false, false);
+    if let Some(first) = first_claim {
+        let said = sentence(first, &subject, false, false);
         finding.first_said = (said != finding.says).then_some(said);
     }
+    finding
 }
 
 /// The replies that facts are from: `varz and jsz of a1 and a3`.

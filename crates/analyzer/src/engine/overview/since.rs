@@ -6,21 +6,18 @@ use super::caveat::joined;
 use super::names::Names;
 use super::says::subjects;
 use super::told::{Told, lasts};
-use crate::report::{Finding, Moment, Sentence, Subject};
+use crate::report::{Finding, Moment, Sentence, Subject, rfc3339};
 use crate::words::{is_unknown, second_beside};
 
 /// Most times that are named; further findings are counted.
 const TIMES: usize = 2;
-
-/// Checks outside the `OPT_` family whose details have the beginning of their window as `since`.
-const STATE_SINCE: [&str; 2] = ["HINT_023", "HINT_025"];
 
 /// When an event began and ended. `end` is the time of the last epoch.
 pub(super) fn since(event: &Told<'_>, end: &str) -> Sentence {
     if event.origin().iter().all(|finding| is_unknown(finding.opened.moment.when())) {
         return "unknown: the input does not say when it was made".into();
     }
-    let began = began(&event.origin(), event.names, end);
+    let began = began(&event.earliest(), event.names, end);
     match End::of(event, end) {
         End { lasts: lasting, .. } if !lasting.is_empty() => began
             .text(&format!("; still so at the end, {}", second_beside(latest(&lasting, end), end))),
@@ -43,11 +40,8 @@ pub(super) fn began(findings: &[&Finding], names: &Names, end: &str) -> Sentence
             }
             _ if finding.opened.moment.at.is_some() => format!("at {first}"),
             // A check that needs a window reports later than it began.
-            _ if let Some(since) = finding.details["since"].as_str().filter(|_| {
-                STATE_SINCE.contains(&finding.code) || finding.code.starts_with("OPT_")
-            }) =>
-            {
-                format!("at or before {}", second_beside(since, end))
+            _ if let Some(since) = finding.claim.circumstances().onset => {
+                format!("at or before {}", second_beside(&rfc3339(since), end))
             }
             Some(good) => format!("between {} and {first}", second_beside(&good.time, end)),
             None => format!("at or before {first}"),

@@ -45,7 +45,7 @@ pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
 }
 
 fn began(lead: &Told<'_>, report: &SystemReport) -> Sentence {
-    let origin = lead.origin();
+    let origin = lead.earliest();
     let is_timed = |finding: &&Finding| match &finding.opened.moment.at {
         Some(at) => !is_unknown(at),
         None => report.epochs.len() > 1 && !is_unknown(report.end()),

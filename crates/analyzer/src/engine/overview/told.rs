@@ -5,8 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::order::Order as _;
 
-use super::causes::offline_servers;
-use super::events::{is_advice, weight};
+use super::events::{is_advice, offline_servers, weight};
 use super::names::{Names, rank};
 use super::says::{common_detail, subjects, with_detail};
 use crate::plain::width;
@@ -63,6 +62,11 @@ impl<'a> Clause<'a> {
         }
     }
 
+    fn has_detail(&self) -> bool {
+        common_detail(&self.findings, &self.named()).is_some()
+            || self.findings.iter().all(|it| it.claim.circumstances().reason.is_none())
+    }
+
     /// The clause with all its subjects, and with the detail if they share it.
     pub(super) fn long(&self) -> Sentence {
         let named = self.named();
@@ -114,9 +118,7 @@ impl<'a> Told<'a> {
             let newest = newest.map(|finding| (row.line.severity, finding));
             if !row.is_effect {
                 causes.extend(newest);
-            } else if row.line.severity > Severity::Info && !row.line.code.starts_with("PLATFORM_")
-            {
-                // A pod that cannot start is no effect of the finding, which names it as its cause.
+            } else if row.line.severity > Severity::Info {
                 effects.extend(newest);
             }
         }
@@ -153,6 +155,17 @@ impl<'a> Told<'a> {
         clauses.iter().flat_map(|clause| clause.findings.iter().copied()).collect()
     }
 
+    /// The findings that show when it began. A cause that was only seen later has begun with its first effect.
+    pub(super) fn earliest(&self) -> Vec<&'a Finding> {
+        let origin = self.origin();
+        let is_undated = |cause: &&Finding| matches!(cause.subject, Subject::Workload { .. });
+        let effects = self.effects.iter().filter(|clause| !is_undated(&clause.first()));
+        match effects.min_by_key(|clause| clause.first().opened.moment.epoch) {
+            Some(first) if origin.iter().all(is_undated) => first.findings.clone(),
+            _ => origin,
+        }
+    }
+
     /// Whether the last epoch shows something of it that lasts and is more than information.
     pub(super) fn is_urgent(&self) -> bool {
         self.findings().any(|finding| lasts(finding) && finding.severity > Severity::Info)
@@ -166,7 +179,20 @@ impl<'a> Told<'a> {
 
     /// Cause and effects in one sentence without its full stop: `a3 is down, so service billing is down`.
     pub(super) fn sentence(&self) -> Sentence {
-        let fits = |sentence: &Sentence| width(&sentence.to_string()) <= COLUMNS;
+        if let ([only], []) = (self.causes.as_slice(), self.effects.as_slice())
+            && only.has_detail()
+            && fits(&only.long())
+        {
+            return only.long();
+        }
+        // The reason that Kubernetes gives stands for the detail that did not fit.
+        match self.findings().find_map(|finding| finding.claim.circumstances().reason.as_ref()) {
+            Some(reason) => self.without_details().text(" (").name(reason).text(")"),
+            None => self.without_details(),
+        }
+    }
+
+    fn without_details(&self) -> Sentence {
         let causes: Vec<Sentence> = self
             .offline_clause()
             .into_iter()
@@ -174,14 +200,17 @@ impl<'a> Told<'a> {
             .collect();
         let cause = Sentence::default().list(&causes, 2, Sentence::then);
         let Some((first, rest)) = self.effects.split_first() else {
-            let long = if let [only] = self.causes.as_slice() { Some(only.long()) } else { None };
-            return long.filter(fits).unwrap_or(cause);
+            return cause;
         };
         let one = cause.text(", so ").then(&first.short_after(&self.causes));
         let second = rest.first().filter(|second| second.severity == first.severity);
         let two = second.map(|second| one.clone().text(", and ").then(&second.short()));
         two.filter(fits).unwrap_or(one)
     }
+}
+
+fn fits(sentence: &Sentence) -> bool {
+    width(&sentence.to_string()) <= COLUMNS
 }
 
 /// Whether the last epoch shows that a finding still lasts.
@@ -192,9 +221,9 @@ pub(super) fn lasts(finding: &Finding) -> bool {
 /// Findings with the same words, the worst first, and among equals those about the greater whole.
 fn clauses<'a>(mut findings: Vec<(Severity, &'a Finding)>, names: &'a Names) -> Vec<Clause<'a>> {
     findings.sort_by_key(|(_, finding)| (rank(&finding.subject), &finding.subject));
-    let mut groups: BTreeMap<String, Clause<'_>> = BTreeMap::new();
+    let mut groups: BTreeMap<_, Clause<'_>> = BTreeMap::new();
     for (severity, finding) in findings {
-        let words = finding.claim.short(&Sentence::default(), true, true).to_string();
+        let words = finding.claim.statement();
         let clause =
             groups.entry(words).or_insert(Clause { findings: Vec::new(), severity, names });
         clause.findings.push(finding);

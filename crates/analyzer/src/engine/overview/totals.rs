@@ -7,11 +7,8 @@ use crate::words::count;
 const IDLE: usize = 3;
 
 pub(super) fn looked_at(report: &SystemReport, assets: &[Subject]) -> Sentence {
-    if let Some(platform) = report.platform.as_ref().filter(|_| report.has_only_platform()) {
-        return count(platform.pods.len(), "pod", "pods").into();
-    }
-    if report.has_only_logs() {
-        return count(report.logs.len(), "log", "logs").into();
+    if let Some(source) = report.sources.first().filter(|source| !source.shows_state) {
+        return source.extent.as_str().into();
     }
     let of_kind = |kind: &str| {
         let number = assets.iter().filter(|subject| subject.kind() == kind).count();
@@ -45,9 +42,9 @@ pub(super) fn judged(report: &SystemReport) -> Sentence {
         report.checks.iter().filter(|check| check.subjects == 0).map(|check| check.code).collect();
     match idle.as_slice() {
         [] => text.into(),
-        others if report.has_only_logs() => format!(
+        others if report.lacks_state() => format!(
             "{text}. The {} decide nothing for {} checks",
-            if report.logs.is_empty() { "objects" } else { "logs" },
+            report.source_names(),
             others.len()
         )
         .into(),

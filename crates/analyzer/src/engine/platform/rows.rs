@@ -9,7 +9,8 @@ use smol_str::SmolStr;
 
 use crate::engine::display::show_name;
 use crate::report::{
-    Join, Placed, Platform, PodRow, PodRun, Sentence, Subject, SystemReport, rfc3339,
+    Join, Placed, Platform, PodRow, PodRun, Sentence, SourceCoverage, Subject, SystemReport,
+    rfc3339,
 };
 use crate::words::count;
 
@@ -49,7 +50,8 @@ pub(super) fn add(report: &mut SystemReport, joined: &Joined, names: &BTreeMap<S
             row.values.platform = placed(&platform, &row.subject);
         }
     }
-    if report.has_only_platform() {
+    report.sources.push(SourceCoverage::of_pods(platform.pods.len()));
+    if report.lacks_nats() {
         let part =
             Sentence::from(format!("{} of nats-server", count(platform.pods.len(), "pod", "pods")));
         (report.overview.says, report.overview.parts) = (part.clone(), vec![part]);

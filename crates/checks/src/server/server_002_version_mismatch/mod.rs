@@ -17,6 +17,7 @@ use smol_str::SmolStr;
 use self::history::History;
 use crate::check::{Check, Follow, Scan};
 use crate::disagreement::majority;
+use crate::internal::Trouble;
 use crate::logged;
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -33,7 +34,9 @@ pub(super) static CHECK: Check = Check {
     required: &[SERVER_ENDPOINTS, &[Endpoint::ROUTEZ, Endpoint::VARZ]],
     enriching: &[],
     thresholds: &[&RECENT, &OVERDUE_AFTER],
-    scan: Scan::follow::<VersionMismatch>().and_logs(logged::versions::mismatch),
+    scan: Scan::follow::<VersionMismatch>()
+        .and_logs(logged::versions::mismatch)
+        .finds(Trouble::MixedVersions),
     page: include_str!("page.md"),
 };
 

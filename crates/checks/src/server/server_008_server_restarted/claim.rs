@@ -4,6 +4,7 @@ use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::Server;
 
 use super::LOOP;
+use crate::internal::Relation;
 use crate::kit::Seen;
 use crate::report::{Subject, rfc3339};
 use crate::server::steps::find_in_log;
@@ -44,7 +45,7 @@ pub(super) fn restarted(
     unplanned
         .then("check systemd or Kubernetes for an OOM kill or a failed liveness probe")
         .at_that_time()
-        .explained_by("HINT_007", Subject::clone(server.subject()))
+        .related(Relation::LimitedBy, [Subject::clone(server.subject())])
 }
 
 /// A claim whose first step is to find out how the previous process ended.

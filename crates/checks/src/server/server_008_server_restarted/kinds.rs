@@ -89,5 +89,9 @@ pub(super) fn first_epoch(server: &Seen<'_, Server>, now: &Run) -> Judged {
     let start = now.start.strftime(SECONDS);
     let summary = format!("the server restarted or joined at {start} UTC: {uptimes} on its peers");
     let columns = vec![server::START.declared()];
-    Bad::new(Severity::Info, claim, summary).kind("alone").columns(columns).into()
+    Bad::new(Severity::Info, claim, summary)
+        .noting(|it| it.start = Some(now.start))
+        .kind("alone")
+        .columns(columns)
+        .into()
 }

@@ -18,6 +18,7 @@ use smol_str::SmolStr;
 use self::history::History;
 use self::skew::Skew;
 use crate::check::{Check, Follow, Scan};
+use crate::internal::Trouble;
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::subjects::{self, hidden_members, no_server_answered, server};
@@ -33,7 +34,7 @@ pub(super) static CHECK: Check = Check {
     required: &[SERVER_ENDPOINTS, &[Endpoint::VARZ]],
     enriching: &[],
     thresholds: &[&RECENT],
-    scan: Scan::follow::<SettingsSkew>(),
+    scan: Scan::follow::<SettingsSkew>().finds(Trouble::Drift),
     page: include_str!("page.md"),
 };
 

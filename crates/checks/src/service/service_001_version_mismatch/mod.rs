@@ -15,6 +15,7 @@ use nats_hindsight_snapshot::Endpoint;
 use self::facets::{Facet, Facets};
 use self::history::History;
 use crate::check::{Check, Follow, Scan};
+use crate::internal::Trouble;
 use crate::report::{Severity, Subject};
 use crate::services::{ServiceView, reason, services, views};
 use crate::settings::{Mix, Threshold};
@@ -30,7 +31,7 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::SRV_INFO, Endpoint::SRV_PING, Endpoint::SRV_STATS]],
     enriching: SERVER_ENDPOINTS,
     thresholds: &[&RECENT, &OVERDUE_AFTER],
-    scan: Scan::follow::<VersionMismatch>(),
+    scan: Scan::follow::<VersionMismatch>().finds(Trouble::MixedVersions).marks("versions"),
     page: include_str!("page.md"),
 };
 

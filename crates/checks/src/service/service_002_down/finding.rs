@@ -12,6 +12,7 @@ use smol_str::SmolStr;
 
 use super::ends::{self, End};
 use crate::evidence::{listed, searched};
+use crate::internal::Relation;
 use crate::report::{Severity, Subject, rfc3339};
 use crate::subjects::server;
 use crate::verdict::{Citation, Claim, Command, Fact, FindingDraft, Phrase, Verb};
@@ -183,12 +184,12 @@ impl Outage<'_> {
         let leafs = with.iter().chain(stopped().map(|holder| &holder.name));
         let dropped = ends.iter().filter(|end| end.is_slow_consumer()).filter_map(holder_of);
         claim
-            .explained_by_any("HINT_001", lost.map(seat))
-            .explained_by_any(
-                "HINT_013",
+            .related(Relation::MissingPeer, lost.map(seat))
+            .related(
+                Relation::MissingPeer,
                 leafs.map(|leaf| Subject::LeafNode { leaf: leaf.clone() }),
             )
-            .explained_by_any("SERVER_004", dropped.map(seat))
+            .related(Relation::RunsOn, dropped.map(seat))
     }
 
     fn last_instances(&self) -> Vec<Value> {

@@ -18,6 +18,7 @@ use smol_str::SmolStr;
 
 use self::finding::{Group, Outage};
 use crate::check::{Check, Follow, Scan};
+use crate::internal::Trouble;
 use crate::report::Severity;
 use crate::services::{ServiceView, reason, services, views};
 use crate::settings::Threshold;
@@ -34,7 +35,7 @@ pub(super) static CHECK: Check = Check {
     required: &[&[Endpoint::SRV_PING, Endpoint::SRV_INFO, Endpoint::SRV_STATS, Endpoint::CONNZ]],
     enriching: PRESENCE,
     thresholds: &[&SETTLE_AFTER, &LONG_GONE],
-    scan: Scan::follow::<ServiceDown>(),
+    scan: Scan::follow::<ServiceDown>().finds(Trouble::ServiceDown).marks("instances"),
     page: include_str!("page.md"),
 };
 

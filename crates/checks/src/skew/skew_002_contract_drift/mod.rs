@@ -13,6 +13,7 @@ use nats_hindsight_snapshot::Endpoint;
 
 use self::contract::{Contracts, Difference};
 use crate::check::{Check, Follow, Scan};
+use crate::internal::Trouble;
 use crate::report::{Severity, Subject};
 use crate::services::{ServiceView, reason, services, views};
 use crate::settings::Threshold;
@@ -38,7 +39,7 @@ pub(super) static CHECK: Check = Check {
         Endpoint::LEAFZ,
     ],
     thresholds: &[&GRACE],
-    scan: Scan::follow::<ContractDrift>(),
+    scan: Scan::follow::<ContractDrift>().finds(Trouble::Drift),
     page: include_str!("page.md"),
 };
 

@@ -18,6 +18,7 @@ use smol_str::SmolStr;
 use self::details::{CLUSTER, SERVICE, Terms, draft};
 use self::ledger::{Ledger, Member, Reading, versions};
 use crate::check::{Check, Follow, Kind, Scan};
+use crate::internal::Trouble;
 use crate::logged;
 use crate::report::{Severity, Subject};
 use crate::services::{ServiceView, reason, services, views};
@@ -39,7 +40,9 @@ pub(super) static CHECK: Check = Check {
     required: &[SERVER_ENDPOINTS, MEMBERSHIP, VERBS],
     enriching: &[Endpoint::VARZ, Endpoint::SRV_STATS],
     thresholds: &[],
-    scan: Scan::follow::<VersionExposure>().and_logs(logged::versions::exposure),
+    scan: Scan::follow::<VersionExposure>()
+        .and_logs(logged::versions::exposure)
+        .finds(Trouble::Drift),
     page: include_str!("page.md"),
 };
 

@@ -18,6 +18,7 @@ use nats_hindsight_snapshot::Endpoint;
 use self::coverage::{ConnectionCoverage, ServerCoverage};
 use self::lifetimes::Lifetimes;
 use crate::check::{Check, Follow, Kind, Scan};
+use crate::internal::Trouble;
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::subjects;
@@ -33,7 +34,7 @@ pub(super) static CHECK: Check = Check {
     required: REQUIRED,
     enriching: SERVER_ENDPOINTS,
     thresholds: &[&EXPIRING_WITHIN, &URGENT_WITHIN, &SHORT_LIVED],
-    scan: Scan::follow::<CredentialsExpiring>(),
+    scan: Scan::follow::<CredentialsExpiring>().finds(Trouble::Expiry),
     page: include_str!("page.md"),
 };
 

@@ -71,25 +71,25 @@ pub mod detail {
         /// Maximum number of subscriptions per connection; -1 for no limit, 0 allows none.
         MAX_SUBSCRIPTIONS: i64 = "account_detail.decoded_jwt.nats.limits.subs" or Zero is Setting;
         /// File storage limit of tier R1 in bytes, counting one replica of each stream; -1 for no limit.
-        R1_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R1.disk_storage" is Setting;
+        R1_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R1.disk_storage" in Bytes is Setting;
         /// Memory storage limit of tier R1 in bytes, counting one replica of each stream; -1 for no limit.
-        R1_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R1.mem_storage" is Setting;
+        R1_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R1.mem_storage" in Bytes is Setting;
         /// File storage limit of tier R2 in bytes, counting one replica of each stream; -1 for no limit.
-        R2_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R2.disk_storage" is Setting;
+        R2_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R2.disk_storage" in Bytes is Setting;
         /// Memory storage limit of tier R2 in bytes, counting one replica of each stream; -1 for no limit.
-        R2_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R2.mem_storage" is Setting;
+        R2_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R2.mem_storage" in Bytes is Setting;
         /// File storage limit of tier R3 in bytes, counting one replica of each stream; -1 for no limit.
-        R3_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R3.disk_storage" is Setting;
+        R3_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R3.disk_storage" in Bytes is Setting;
         /// Memory storage limit of tier R3 in bytes, counting one replica of each stream; -1 for no limit.
-        R3_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R3.mem_storage" is Setting;
+        R3_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R3.mem_storage" in Bytes is Setting;
         /// File storage limit of tier R4 in bytes, counting one replica of each stream; -1 for no limit.
-        R4_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R4.disk_storage" is Setting;
+        R4_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R4.disk_storage" in Bytes is Setting;
         /// Memory storage limit of tier R4 in bytes, counting one replica of each stream; -1 for no limit.
-        R4_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R4.mem_storage" is Setting;
+        R4_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R4.mem_storage" in Bytes is Setting;
         /// File storage limit of tier R5 in bytes, counting one replica of each stream; -1 for no limit.
-        R5_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.disk_storage" is Setting;
+        R5_MAX_STORAGE: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.disk_storage" in Bytes is Setting;
         /// Memory storage limit of tier R5 in bytes, counting one replica of each stream; -1 for no limit.
-        R5_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.mem_storage" is Setting;
+        R5_MAX_MEMORY: i64 = "account_detail.decoded_jwt.nats.limits.tiered_limits.R5.mem_storage" in Bytes is Setting;
         /// Its JWT; empty outside of operator mode.
         JWT: SmolStr = "account_detail.jwt" or Zero holds Jwt;
         /// The users that its JWT revokes.
@@ -201,22 +201,22 @@ pub mod counters {
         /// Messages that the server has sent for it, to clients and other servers.
         SENT_MSGS: u64 = "sent.msgs";
         /// Bytes that the server has sent for it, to clients and other servers.
-        SENT_BYTES: u64 = "sent.bytes";
+        SENT_BYTES: u64 = "sent.bytes" in Bytes;
         /// Messages that the server has received for it, from clients and other servers.
         RECEIVED_MSGS: u64 = "received.msgs";
         /// Bytes that the server has received for it, from clients and other servers.
-        RECEIVED_BYTES: u64 = "received.bytes";
+        RECEIVED_BYTES: u64 = "received.bytes" in Bytes;
         /// Bytes sent over gateways.
-        SENT_GATEWAY_BYTES: u64 = "sent.gateways.bytes", reported [(2, 11, 5)];
+        SENT_GATEWAY_BYTES: u64 = "sent.gateways.bytes" in Bytes, reported [(2, 11, 5)];
         /// Bytes sent over routes.
-        SENT_ROUTE_BYTES: u64 = "sent.routes.bytes", reported [(2, 11, 5)];
+        SENT_ROUTE_BYTES: u64 = "sent.routes.bytes" in Bytes, reported [(2, 11, 5)];
         /// Bytes sent over leafnode connections.
-        SENT_LEAF_BYTES: u64 = "sent.leafs.bytes", reported [(2, 11, 5)];
+        SENT_LEAF_BYTES: u64 = "sent.leafs.bytes" in Bytes, reported [(2, 11, 5)];
         /// Bytes received over gateways.
-        RECEIVED_GATEWAY_BYTES: u64 = "received.gateways.bytes", reported [(2, 11, 5)];
+        RECEIVED_GATEWAY_BYTES: u64 = "received.gateways.bytes" in Bytes, reported [(2, 11, 5)];
         /// Bytes received over routes.
-        RECEIVED_ROUTE_BYTES: u64 = "received.routes.bytes", reported [(2, 11, 5)];
+        RECEIVED_ROUTE_BYTES: u64 = "received.routes.bytes" in Bytes, reported [(2, 11, 5)];
         /// Bytes received over leafnode connections.
-        RECEIVED_LEAF_BYTES: u64 = "received.leafs.bytes", reported [(2, 11, 5)];
+        RECEIVED_LEAF_BYTES: u64 = "received.leafs.bytes" in Bytes, reported [(2, 11, 5)];
     }
 }

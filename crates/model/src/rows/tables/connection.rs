@@ -68,7 +68,7 @@ pub mod open {
         /// Round-trip time. Until the first ping it includes the time of the login; 0 if there is no value.
         RTT: Duration = "rtt" or Zero;
         /// Pending bytes.
-        PENDING: u64 = "pending_bytes";
+        PENDING: u64 = "pending_bytes" in Bytes;
         /// How often it stalled a publisher.
         STALLS: u64 = "stalls" or Zero is Counter, reported [(2, 12, 0)];
         /// Number of subscriptions.
@@ -112,7 +112,7 @@ pub mod closed {
         /// Why it was closed.
         REASON: SmolStr = "reason" or Zero holds Message;
         /// Pending bytes when it was closed.
-        PENDING: u64 = "pending_bytes" or Zero;
+        PENDING: u64 = "pending_bytes" in Bytes or Zero;
         /// Connection name, as set by the client.
         NAME: SmolStr = "name" or Zero;
         /// Language of the client library.

@@ -40,7 +40,7 @@ columns! { JetStream:
     /// Whether the server reports statistics of meta snapshots.
     META_SNAPSHOT: () = "meta_cluster.snapshot", reported [(2, 11, 11), (2, 12, 2)];
     /// Duration of the last meta snapshot in nanoseconds.
-    META_SNAPSHOT_TOOK: u64 = "meta_cluster.snapshot.last_duration" or Zero,
+    META_SNAPSHOT_TOOK: u64 = "meta_cluster.snapshot.last_duration" in Nanoseconds or Zero,
         reported [(2, 11, 11), (2, 12, 2)];
     /// Time of the last meta snapshot; the year 1 for never.
     META_SNAPSHOT_AT: Timestamp = "meta_cluster.snapshot.last_time",

@@ -50,7 +50,7 @@ pub mod route {
         /// Round-trip time; 0 if it has not been measured yet.
         RTT: Duration = "rtt", reported [(2, 1, 0)];
         /// Pending bytes.
-        PENDING: u64 = "pending_size";
+        PENDING: u64 = "pending_size" in Bytes;
         /// Address of the remote server.
         IP: SmolStr = "ip" holds Address;
         /// Remote port. It is the cluster port of the remote server if this server solicited the route.
@@ -84,7 +84,7 @@ pub mod outbound {
         /// Round-trip time; 0 if it has not been measured yet.
         RTT: Duration = "connection.rtt";
         /// Pending bytes.
-        PENDING: u64 = "connection.pending_bytes";
+        PENDING: u64 = "connection.pending_bytes" in Bytes;
         /// Id of the remote server.
         REMOTE_ID: SmolStr = "connection.name";
     }

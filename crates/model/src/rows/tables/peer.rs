@@ -50,7 +50,7 @@ macro_rules! peers {
                     /// Whether the leader reports it as offline. After a server is killed, that can take minutes.
                     OFFLINE: bool = "offline" or Zero;
                     /// Nanoseconds since the leader last heard from it; 0 for never.
-                    ACTIVE: u64 = "active";
+                    ACTIVE: u64 = "active" in Nanoseconds;
                     /// Lag in Raft entries. One entry can hold thousands of messages.
                     LAG: u64 = "lag" or Zero;
                 }

@@ -63,7 +63,7 @@ pub mod group {
         /// How often this server has found itself overrun.
         OVERRUNS: u64 = "overrun_count" or Zero, introduced [(2, 14, 0)];
         /// Size of its write-ahead log on this server, in bytes.
-        WAL_BYTES: u64 = "wal.bytes";
+        WAL_BYTES: u64 = "wal.bytes" in Bytes;
     }
 }
 

@@ -19,15 +19,15 @@ columns! { Server:
     /// The server's clock.
     NOW: Timestamp = "now";
     /// CPU usage over the last second, in percent of one core.
-    CPU: f64 = "cpu";
+    CPU: f64 = "cpu" in Percent;
     /// `GOMAXPROCS`, which follows the CPU limit of a container.
     PROCESSORS: u64 = "gomaxprocs", reported [(2, 1, 6)];
     /// CPU cores of the machine.
     CORES: u64 = "cores";
     /// Resident memory of the process in bytes.
-    MEMORY: u64 = "mem";
+    MEMORY: u64 = "mem" in Bytes;
     /// `GOMEMLIMIT` in bytes; 0 if it is not set.
-    MEMORY_LIMIT: u64 = "gomemlimit" or Zero is Setting, reported [(2, 10, 28), (2, 11, 2)];
+    MEMORY_LIMIT: u64 = "gomemlimit" in Bytes or Zero is Setting, reported [(2, 10, 28), (2, 11, 2)];
     /// Client connections.
     CONNECTIONS: u64 = "connections";
     /// Maximum number of client connections. -1 allows none since 2.12.5 and 2.14.0, and meant no limit before.
@@ -35,7 +35,7 @@ columns! { Server:
     /// Client connections since the start of the process.
     TOTAL_CONNECTIONS: u64 = "total_connections" is Counter;
     /// Maximum pending bytes per client. A client that exceeds it is disconnected as a slow consumer.
-    MAX_PENDING: u64 = "max_pending" is Setting;
+    MAX_PENDING: u64 = "max_pending" in Bytes is Setting;
     /// Subscriptions.
     SUBSCRIPTIONS: u64 = "subscriptions";
     /// Slow consumers of all kinds: clients, routes, gateways and leaf nodes.
@@ -66,10 +66,10 @@ columns! { Server:
     /// How often a disk operation had to wait for a free I/O slot.
     DISK_WAITS: u64 = "disk_io_wait_stats.waits" is Counter, reported [(2, 12, 14), (2, 14, 4)];
     /// Total wait time of disk operations in nanoseconds.
-    DISK_WAIT_TIME: u64 = "disk_io_wait_stats.wait_time" or Zero is Counter,
+    DISK_WAIT_TIME: u64 = "disk_io_wait_stats.wait_time" in Nanoseconds or Zero is Counter,
         reported [(2, 12, 14), (2, 14, 4)];
     /// Longest wait of a disk operation in nanoseconds.
-    DISK_LONGEST_WAIT: u64 = "disk_io_wait_stats.max_wait_time" or Zero,
+    DISK_LONGEST_WAIT: u64 = "disk_io_wait_stats.max_wait_time" in Nanoseconds or Zero,
         reported [(2, 12, 14), (2, 14, 4)];
     /// Whether clients have to authenticate.
     AUTH_REQUIRED: bool = "auth_required" or Zero is Setting;
@@ -103,15 +103,15 @@ columns! { Server:
     /// JetStream domain.
     JS_DOMAIN: SmolStr = "jetstream.config.domain" or Zero is Setting;
     /// Bytes that memory streams use.
-    JS_MEMORY: u64 = "jetstream.stats.memory";
+    JS_MEMORY: u64 = "jetstream.stats.memory" in Bytes;
     /// `max_memory_store` in bytes.
-    JS_MAX_MEMORY: i64 = "jetstream.config.max_memory" is Setting;
+    JS_MAX_MEMORY: i64 = "jetstream.config.max_memory" in Bytes is Setting;
     /// Bytes that file streams use.
-    JS_STORAGE: u64 = "jetstream.stats.storage";
+    JS_STORAGE: u64 = "jetstream.stats.storage" in Bytes;
     /// Bytes of file storage that its streams reserve with `max_bytes`.
-    JS_RESERVED_STORAGE: u64 = "jetstream.stats.reserved_storage", reported [(2, 6, 0)];
+    JS_RESERVED_STORAGE: u64 = "jetstream.stats.reserved_storage" in Bytes, reported [(2, 6, 0)];
     /// `max_file_store` in bytes.
-    JS_MAX_STORAGE: i64 = "jetstream.config.max_storage" is Setting;
+    JS_MAX_STORAGE: i64 = "jetstream.config.max_storage" in Bytes is Setting;
     /// JetStream API requests, such as create, list and info. Publishing and consuming do not count.
     JS_API_TOTAL: u64 = "jetstream.stats.api.total" is Counter;
     /// JetStream API requests that failed.
@@ -151,7 +151,7 @@ columns! { Server:
     /// The release of Go that built it.
     GO: SmolStr = "go" holds Version;
     /// Maximum payload in bytes.
-    MAX_PAYLOAD: u64 = "max_payload";
+    MAX_PAYLOAD: u64 = "max_payload" in Bytes;
     /// Monitoring port; 0 for none.
     HTTP_PORT: i64 = "http_port" or Zero;
     /// Monitoring port with TLS; 0 for none.
@@ -165,7 +165,7 @@ columns! { Server:
     /// Whether it trusts an operator.
     OPERATOR_MODE: () = "trusted_operators_jwt";
     /// Bytes of memory that its streams reserve with `max_bytes`.
-    JS_RESERVED_MEMORY: u64 = "jetstream.stats.reserved_memory";
+    JS_RESERVED_MEMORY: u64 = "jetstream.stats.reserved_memory" in Bytes;
 }
 
 /// Columns of [`Operator`].

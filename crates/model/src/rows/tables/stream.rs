@@ -30,13 +30,13 @@ pub mod account {
         NAME: SmolStr = "name";
         /// File storage limit in bytes, across all replicas; 18446744073709551615 for no
         /// limit. 0 if it may not use file storage, or if its limits are tiered (see `account-details`).
-        MAX_STORAGE: u64 = "reserved_storage", reported [(2, 6, 0)];
+        MAX_STORAGE: u64 = "reserved_storage" in Bytes, reported [(2, 6, 0)];
         /// Memory storage limit in bytes, with the same special values as `max_storage`.
-        MAX_MEMORY: u64 = "reserved_memory", reported [(2, 6, 0)];
+        MAX_MEMORY: u64 = "reserved_memory" in Bytes, reported [(2, 6, 0)];
         /// File storage used by its streams in bytes, across all servers and replicas.
-        STORAGE: u64 = "storage";
+        STORAGE: u64 = "storage" in Bytes;
         /// Memory storage used by its streams in bytes, across all servers and replicas.
-        MEMORY: u64 = "memory";
+        MEMORY: u64 = "memory" in Bytes;
         /// JetStream API requests that were answered with an error, across all servers.
         API_ERRORS: u64 = "api.errors" is Counter;
     }
@@ -52,7 +52,7 @@ pub mod source {
         /// Lag in messages, as of the last message received.
         LAG: u64 = "lag";
         /// Nanoseconds since the last message or heartbeat, which is sent every second; -1 for never.
-        ACTIVE: i64 = "active";
+        ACTIVE: i64 = "active" in Nanoseconds;
         /// Why it cannot be reached.
         ERROR: SmolStr = "error.description" or Zero holds Message;
         /// Filter subject; empty for all subjects.
@@ -84,7 +84,7 @@ columns! { Stream:
     /// Messages.
     MESSAGES: u64 = "state.messages";
     /// Size of the messages in bytes.
-    BYTES: u64 = "state.bytes";
+    BYTES: u64 = "state.bytes" in Bytes;
     /// First sequence.
     FIRST_SEQ: u64 = "state.first_seq";
     /// Last sequence.
@@ -100,7 +100,7 @@ columns! { Stream:
     /// Lag of a mirror in messages, as of the last message received.
     MIRROR_LAG: u64 = "mirror.lag", reported [(2, 7, 1)];
     /// Nanoseconds since a mirror last received a message or heartbeat, which is sent every second; -1 for never.
-    MIRROR_ACTIVE: i64 = "mirror.active", reported [(2, 7, 1)];
+    MIRROR_ACTIVE: i64 = "mirror.active" in Nanoseconds, reported [(2, 7, 1)];
     /// Why a mirror cannot reach its origin.
     MIRROR_ERROR: SmolStr = "mirror.error.description" or Zero holds Message, reported [(2, 7, 1)];
     /// Subjects that it stores.
@@ -118,15 +118,15 @@ columns! { Stream:
     /// Maximum number of messages; -1 for no limit.
     MAX_MSGS: i64 = "config.max_msgs" is Setting;
     /// Maximum size in bytes; -1 for no limit.
-    MAX_BYTES: i64 = "config.max_bytes" is Setting;
+    MAX_BYTES: i64 = "config.max_bytes" in Bytes is Setting;
     /// Maximum age of a message in nanoseconds; 0 for no limit.
-    MAX_AGE: u64 = "config.max_age" or Zero is Setting;
+    MAX_AGE: u64 = "config.max_age" in Nanoseconds or Zero is Setting;
     /// Maximum number of messages per subject; -1 for no limit.
     MAX_MSGS_PER_SUBJECT: i64 = "config.max_msgs_per_subject" is Setting;
     /// Maximum message size in bytes; -1 for no limit.
-    MAX_MSG_SIZE: i64 = "config.max_msg_size" is Setting;
+    MAX_MSG_SIZE: i64 = "config.max_msg_size" in Bytes is Setting;
     /// Duplicate window in nanoseconds.
-    DUPLICATE_WINDOW: u64 = "config.duplicate_window" or Zero is Setting;
+    DUPLICATE_WINDOW: u64 = "config.duplicate_window" in Nanoseconds or Zero is Setting;
     /// The stream that it mirrors.
     MIRROR: SmolStr = "config.mirror.name" or Zero is Setting;
     /// Filter subject of a mirror; empty for all subjects.
@@ -168,11 +168,11 @@ columns! { Stream:
     /// Destination of its subject transform.
     TRANSFORM: SmolStr = "config.subject_transform.dest" or Zero is Setting;
     /// Default and maximum `inactive_threshold` of its consumers in nanoseconds; 0 for no limit.
-    CONSUMER_INACTIVE: u64 = "config.consumer_limits.inactive_threshold" or Zero is Setting;
+    CONSUMER_INACTIVE: u64 = "config.consumer_limits.inactive_threshold" in Nanoseconds or Zero is Setting;
     /// Default and maximum `max_ack_pending` of its consumers; 0 for no limit.
     CONSUMER_ACK_PENDING: u64 = "config.consumer_limits.max_ack_pending" or Zero is Setting;
     /// TTL of subject delete markers in nanoseconds.
-    MARKER_TTL: u64 = "config.subject_delete_marker_ttl" or Zero is Setting,
+    MARKER_TTL: u64 = "config.subject_delete_marker_ttl" in Nanoseconds or Zero is Setting,
         introduced [(2, 11, 0)];
     /// Whether new messages are rejected at `max_msgs_per_subject`.
     DISCARD_PER_SUBJECT: bool = "config.discard_new_per_subject" or Zero is Setting;
@@ -257,7 +257,7 @@ pub mod consumer {
         /// Ack policy: `explicit`, `all` or `none`.
         ACK_POLICY: SmolStr = "config.ack_policy" is Setting holds Message;
         /// Nanoseconds after which an unacknowledged message is redelivered.
-        ACK_WAIT: u64 = "config.ack_wait" or Zero is Setting;
+        ACK_WAIT: u64 = "config.ack_wait" in Nanoseconds or Zero is Setting;
         /// Maximum number of deliveries of a message; 0 and -1 for no limit.
         MAX_DELIVER: i64 = "config.max_deliver" or Zero is Setting;
         /// Whether a push consumer waits for its client to answer flow control requests.

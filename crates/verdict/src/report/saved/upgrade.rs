@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::minor;
 use crate::report::{
     BlindSpot, Event, FileState, Finding, Headline, Input, Invocation, Line, Mark, Report,
-    Sentence, Step, SystemReport, Unknown, VerdictRun,
+    Sentence, SourceCoverage, Step, SystemReport, Unknown, VerdictRun,
 };
 use crate::words::{began, count};
 
@@ -18,6 +18,9 @@ pub(super) fn report(report: &mut Report) {
         }
         if version < Some(2) {
             to_1_2(system);
+        }
+        if system.sources.is_empty() {
+            add_sources(system);
         }
     }
     if version < Some(2) {
@@ -167,6 +170,19 @@ fn to_1_2(system: &mut SystemReport) {
     if story.steps.is_empty() && !headline.first_step.is_empty() {
         let says = headline.first_step.clone();
         story.steps.push(Step { says, run: Invocation::default(), finding: None });
+    }
+}
+
+/// Before version 1.3, the kinds of evidence follow from the parts that a report has.
+fn add_sources(system: &mut SystemReport) {
+    if !system.has_only_logs() {
+        system.sources.push(SourceCoverage::of_epochs(system.epochs.len()));
+    }
+    if !system.logs.is_empty() {
+        system.sources.push(SourceCoverage::of_logs(system.logs.len()));
+    }
+    if let Some(platform) = &system.platform {
+        system.sources.push(SourceCoverage::of_pods(platform.pods.len()));
     }
 }
 

@@ -6,8 +6,9 @@ use crate::words::{bytes, quantity};
 /// The sum of the gains of findings of one check.
 pub(in crate::engine::overview) fn of(findings: &[&Finding]) -> Suggestion {
     let mut advice = Suggestion::default();
-    let unit = findings.iter().find_map(|finding| finding.details["gain_unit"].as_str());
-    let gains = findings.iter().filter_map(|finding| finding.details["gain"].as_u64());
+    let unit = findings.iter().find_map(|finding| Some(finding.claim.circumstances().gain?.unit));
+    let gains =
+        findings.iter().filter_map(|finding| Some(finding.claim.circumstances().gain?.amount));
     if let Some((unit, gain)) = unit.zip(gains.reduce(u64::saturating_add)) {
         (advice.gain, advice.gain_unit) = (Some(gain), unit.to_owned());
         advice.gains = in_words(gain, unit).into();

@@ -11,23 +11,8 @@ pub(super) use gain::{of, worth};
 use super::events::event;
 use super::names::Names;
 use super::rows::{Row, Series};
-use crate::report::{Event, Finding, Severity, Subject};
+use crate::report::{Event, Finding, Subject};
 use group::Parent;
-
-/// Checks outside the `OPT_` family whose findings at `info` are advice on the design of a system.
-const ADVICE: [&str; 11] = [
-    "ACCOUNTS_004",
-    "ACCOUNTS_005",
-    "HINT_002",
-    "HINT_011",
-    "HINT_022",
-    "HINT_029",
-    "HINT_030",
-    "HINT_033",
-    "META_007",
-    "PLATFORM_004",
-    "SERVER_017",
-];
 
 /// Fewest subjects that are told as a group.
 const GROUP_AT: usize = 5;
@@ -49,11 +34,6 @@ impl<'a> Asset<'a> {
     fn worth(&self) -> Option<u128> {
         worth(&of(&[self.finding()]))
     }
-}
-
-/// Whether a finding of this check and severity only says what could be better.
-pub(in crate::engine) fn advises(code: &str, severity: Severity) -> bool {
-    severity == Severity::Info && (code.starts_with("OPT_") || ADVICE.contains(&code))
 }
 
 /// One event for each group, and for each asset that is in none.
@@ -102,7 +82,7 @@ pub(super) fn events(mut assets: Vec<Asset<'_>>, names: &Names, passed: &Passed)
 }
 
 /// What the series of a group have in common.
-fn kind<'a>(series: &Series<'a>) -> (&'a str, String, bool, bool) {
+fn kind<'a>(series: &Series<'a>) -> impl Ord + use<'a> {
     let last = series.last();
     (last.code, series.words(), last.closed.is_some(), last.is_current())
 }

@@ -1,11 +1,9 @@
-//! Changes and rates as sentences, in the simple past and with the server's own terms.
+//! Changes as sentences, in the simple past and with the server's own terms.
 
-use nats_hindsight_analyzer::report::Sentence;
-use nats_hindsight_analyzer::words::{duration_ms, in_unit};
-
-use crate::compare::{Change, What};
-use crate::diff::Rate;
-use crate::things::{INSTANCES, LEADER, LOADED, PROCESS, Thing};
+use super::compare::{INSTANCES, LEADER, LOADED, PROCESS};
+use super::{Change, Thing, What};
+use crate::report::Sentence;
+use crate::words::in_unit;
 
 /// Columns whose setting has another name in the configuration.
 const SETTINGS: [(&str, &str); 9] = [
@@ -22,7 +20,8 @@ const SETTINGS: [(&str, &str); 9] = [
 
 impl Thing {
     /// Its name as the `nats` tool writes it: a consumer follows its stream.
-    fn named(&self) -> Sentence {
+    #[doc(hidden)]
+    pub fn named(&self) -> Sentence {
         match (self.kind, self.path.as_slice()) {
             ("consumer", [.., stream, consumer]) => Sentence::default().consumer(stream, consumer),
             _ => Sentence::default().name(self.name()),
@@ -79,25 +78,6 @@ fn setting(column: &str, from: &str, to: &str) -> Sentence {
     };
     let changed = Sentence::from(" changed ").text(name);
     changed.text(" from ").then(&value(from)).text(" to ").then(&value(to))
-}
-
-impl Rate {
-    /// The rate in words, such as `a1: total_connections +0.13/s`.
-    pub fn says(&self) -> Sentence {
-        let words = |rate: f64| {
-            if self.counter == "disk_wait_time" {
-                #[expect(clippy::cast_possible_truncation, reason = "the cast saturates")]
-                return format!("+{}/s", duration_ms((rate / 1e6) as i64));
-            }
-            if rate > 0.0 && rate < 0.005 {
-                return "less than 0.01/s".to_owned();
-            }
-            format!("+{rate:.2}/s")
-        };
-        let before = self.before.map(|rate| format!(", before {}", words(rate)));
-        let rate = format!(": {} {}", self.counter, words(self.per_second));
-        self.thing.named().text(&rate).text(&before.unwrap_or_default())
-    }
 }
 
 #[cfg(test)]

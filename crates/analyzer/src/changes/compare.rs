@@ -1,14 +1,22 @@
 //! What differs between two lists of things.
 
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use nats_hindsight_export::table::{Role, Value};
 use schemars::JsonSchema;
 use serde::Serialize;
 use smol_str::SmolStr;
 
-use crate::things::{Facts, INSTANCES, LEADER, LOADED, PROCESS, Thing, Things, hosts, servers};
+use super::{Facts, State, Thing};
+
+/// The field that says which server leads a group.
+pub(crate) const LEADER: &str = "leader";
+/// The field that changes with each start of a process.
+pub(crate) const PROCESS: &str = "process";
+/// The field that changes when a server reads its configuration again.
+pub(crate) const LOADED: &str = "configuration";
+/// The field that counts instances by version.
+pub(crate) const INSTANCES: &str = "instances";
 
 /// Something that changed.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
@@ -44,12 +52,10 @@ pub enum What {
     },
 }
 
-/// What changed from one list to the next. Each comes with whether everybody answered who could tell of more:
-/// otherwise who is missing from the later list may still be there, and who is new may have been there.
-pub(crate) fn compare(
-    (before, all_told_before): (&Things, bool),
-    (after, all_told): (&Things, bool),
-) -> Vec<Change> {
+/// What changed from one state to the next. What an incomplete state lacks may have been there.
+pub fn compare(before: &State, after: &State) -> Vec<Change> {
+    let (all_told_before, all_told) = (before.is_complete, after.is_complete);
+    let (before, after) = (&before.things, &after.things);
     let mut changes = Vec::new();
     for (thing, facts) in after {
         let change = |what| Change { thing: thing.clone(), what, with_servers: Vec::new() };
@@ -63,7 +69,10 @@ pub(crate) fn compare(
         |one: &&Change| matches!(&one.what, What::Changed { field, .. } if field == PROCESS);
     let restarted: BTreeSet<SmolStr> =
         changes.iter().filter(is_restart).map(|one| one.thing.name().into()).collect();
-    let running = LazyCell::new(|| servers(after));
+    let running = LazyCell::new(|| {
+        let servers = after.keys().filter(|thing| thing.kind == "server").map(Thing::name);
+        servers.chain(after.values().flat_map(hosts)).collect::<BTreeSet<_>>()
+    });
     for (thing, facts) in before.iter().filter(|(thing, _)| !after.contains_key(*thing)) {
         // Nobody deleted a stream whose servers are all down, or did not recover it when they started.
         let is_hosted = all_told && thing.kind != "meta group" && hosts(facts).next().is_some();
@@ -78,38 +87,44 @@ pub(crate) fn compare(
     changes
 }
 
-/// Values that both lists tell and that differ. Those of the moment change all the time, so only some
-/// count; counters are no changes at all.
+fn hosts(facts: &Facts) -> impl Iterator<Item = &str> {
+    facts.hosts.iter().map(SmolStr::as_str)
+}
+
+/// The watched values that both states report and that differ, by the name of their field.
 fn changed(before: &Facts, after: &Facts) -> Vec<What> {
-    let counts = |name: &str, role: Role| {
-        role == Role::Setting
-            || [PROCESS, LOADED, LEADER, INSTANCES, "version", "created", "paused"].contains(&name)
+    let mut all = std::collections::BTreeMap::new();
+    let mut add = |field: &str, text: &dyn Fn(&Facts) -> Option<String>| {
+        if let (Some(from), Some(to)) = (text(before), text(after))
+            && from != to
+        {
+            all.insert(field.to_owned(), What::Changed { field: field.to_owned(), from, to });
+        }
     };
-    let restarted =
-        before.get(PROCESS).map(|fact| &fact.value) != after.get(PROCESS).map(|fact| &fact.value);
-    let both = after.iter().filter_map(|(name, fact)| Some((name, before.get(name)?, fact)));
-    both.filter(|(name, before, after)| before.value != after.value && counts(name, after.role))
-        // A new process has read its configuration, too.
-        .filter(|(name, _, _)| !(restarted && *name == LOADED))
-        .map(|(name, before, after)| What::Changed {
-            field: name.to_string(),
-            from: shown(&before.value),
-            to: shown(&after.value),
-        })
-        .collect()
-}
-
-/// A value as text. Instances by version are shown as `1.2.0 ×3`.
-fn shown(value: &Value) -> String {
-    match value {
-        Value::Text(text) => instances(text).unwrap_or_else(|| text.to_string()),
-        other => other.to_string(),
+    if after.process.is_some() {
+        add(PROCESS, &|it| it.process.as_ref().map(ToString::to_string));
+        add("version", &|it| it.version.as_ref().map(ToString::to_string));
     }
+    if before.instances != after.instances {
+        add(INSTANCES, &|it| Some(instances(it)));
+    }
+    if before.watched.cells != after.watched.cells {
+        for column in after.watched.columns {
+            let field = match column.name {
+                // A new process has read its configuration, too.
+                "CONFIG_LOADED" if before.process != after.process => continue,
+                "CONFIG_LOADED" => LOADED,
+                "META_LEADER" => LEADER,
+                name => &name.to_lowercase(),
+            };
+            add(field, &|it| it.text(column));
+        }
+    }
+    all.into_values().collect()
 }
 
-fn instances(text: &str) -> Option<String> {
-    let versions: BTreeMap<String, u64> =
-        serde_json::from_str(text.strip_prefix('{').map(|_| text)?).ok()?;
-    let shown = versions.iter().map(|(version, count)| format!("{version} ×{count}"));
-    Some(shown.collect::<Vec<_>>().join(" and "))
+/// `1.2.0 ×3 and 1.3.0 ×1`.
+fn instances(facts: &Facts) -> String {
+    let shown = facts.instances.iter().map(|(version, count)| format!("{version} ×{count}"));
+    shown.collect::<Vec<_>>().join(" and ")
 }

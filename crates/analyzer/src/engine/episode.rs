@@ -1,0 +1,165 @@
+//! What every source of evidence produces: something that was wrong with one subject for a span of time.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use nats_hindsight_verdict::internal::{Circumstances, Trouble};
+use serde_json::Value;
+
+use crate::check::Check;
+use crate::report::{
+    Change, Closed, Evidence, Gap, Measure, Moment, Opened, Severity, Subject, VerdictRun,
+};
+use crate::verdict::Claim;
+
+/// A time of a report in milliseconds since 1970.
+pub(super) fn millis(time: &str) -> i64 {
+    time.parse().map_or(0, Timestamp::as_millisecond)
+}
+
+/// The draft of a finding, or of a part of one. Accounts and users are still known by their ids.
+pub(super) struct Episode {
+    pub(super) check: &'static Check,
+    pub(super) subject: Subject,
+    /// The id of the finding that it becomes, unless it is merged into another episode.
+    pub(super) id: String,
+    pub(super) span: Span,
+    pub(super) merging: Merging,
+    /// Its words, its kind and its relations.
+    pub(super) claim: Claim,
+    pub(super) first_claim: Option<Box<Claim>>,
+    pub(super) summary: String,
+    /// Its severity and key fields when it began, and whenever they changed.
+    pub(super) changes: Vec<Change>,
+    pub(super) details: Value,
+    pub(super) evidence: Vec<Evidence>,
+    pub(super) measure: Option<Measure>,
+    pub(super) verdicts: Vec<VerdictRun>,
+    pub(super) gaps: Vec<Gap>,
+    /// The number of earlier episodes of its kind.
+    pub(super) flaps: usize,
+}
+
+/// When an episode began and ended. Epochs give wide brackets, and log lines exact times.
+#[derive(Clone)]
+pub(super) struct Span {
+    pub(super) opened: Opened,
+    pub(super) last_seen: Moment,
+    pub(super) closed: Option<Closed>,
+    /// The server by whose clock its times are, if they cannot be compared with the others.
+    pub(super) clock: Option<String>,
+}
+
+/// What an episode has to do with those of earlier sources.
+#[derive(Clone, Copy)]
+pub(super) struct Merging {
+    pub(super) target: Target,
+    /// Whether it is enough for a finding if it belongs to none of them.
+    pub(super) stands_alone: bool,
+    /// Whether it knows the cause, so that its claim replaces theirs.
+    pub(super) explains: bool,
+}
+
+/// The episodes of the same check that an episode may belong to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Target {
+    None,
+    /// Those about its subject that it overlaps.
+    SameSubject,
+    /// Those that it overlaps, because it knows its subject only by an address.
+    AnySubject,
+    /// The one with its id, which the source was asked about.
+    SameId,
+}
+
+impl Merging {
+    pub(super) const ALONE: Self =
+        Self { target: Target::None, stands_alone: true, explains: false };
+}
+
+impl Span {
+    /// What is known of one moment only.
+    pub(super) fn at(moment: Moment) -> Self {
+        let opened =
+            Opened { moment: moment.clone(), last_ok: None, last_good: None, at_or_before: false };
+        Self { opened, last_seen: moment, closed: None, clock: None }
+    }
+
+    pub(super) fn opened_ms(&self) -> i64 {
+        millis(self.opened.moment.when())
+    }
+
+    pub(super) fn last_good_ms(&self) -> Option<i64> {
+        self.opened.last_good.as_ref().map(|good| millis(&good.time))
+    }
+
+    pub(super) fn last_seen_ms(&self) -> i64 {
+        millis(self.last_seen.when())
+    }
+
+    pub(super) fn closed_ms(&self) -> Option<i64> {
+        self.closed.as_ref().map(|closed| millis(closed.moment.when()))
+    }
+
+    /// The end, if it is known more exactly than by an epoch.
+    pub(super) fn exact_end_ms(&self) -> Option<i64> {
+        self.closed.as_ref()?.moment.at.as_deref().map(millis)
+    }
+
+    /// Whether all its times are exact.
+    pub(super) const fn is_exact(&self) -> bool {
+        self.last_seen.at.is_some()
+    }
+}
+
+impl Episode {
+    /// An episode of one severity, without an id, details or evidence.
+    pub(super) fn new(
+        check: &'static Check,
+        subject: Subject,
+        span: Span,
+        severity: Severity,
+        claim: Claim,
+    ) -> Self {
+        let face = BTreeMap::from([("kind", claim.circumstances().kind.as_str().into())]);
+        Self {
+            check,
+            subject,
+            id: String::new(),
+            changes: vec![Change { moment: span.opened.moment.clone(), severity, face }],
+            span,
+            merging: Merging::ALONE,
+            first_claim: Some(Box::new(claim.clone())),
+            claim,
+            summary: String::new(),
+            details: Value::Null,
+            evidence: Vec::new(),
+            measure: None,
+            verdicts: Vec::new(),
+            gaps: Vec::new(),
+            flaps: 0,
+        }
+    }
+
+    pub(super) const fn circumstances(&self) -> &Circumstances {
+        self.claim.circumstances()
+    }
+
+    pub(super) fn trouble(&self) -> Trouble {
+        self.check.profile().trouble_of(&self.circumstances().kind)
+    }
+
+    pub(super) fn worst_severity(&self) -> Severity {
+        self.changes.iter().map(|change| change.severity).max().unwrap_or(Severity::Info)
+    }
+
+    pub(super) fn is_advice(&self) -> bool {
+        self.check.profile().role.advises(self.worst_severity())
+    }
+
+    /// Gives it one severity from its beginning to its end.
+    pub(super) fn set_severity(&mut self, severity: Severity) {
+        self.changes.iter_mut().for_each(|change| change.severity = severity);
+        self.changes.dedup_by(|later, earlier| later.face == earlier.face);
+    }
+}

@@ -1,0 +1,45 @@
+//! The typed facts of a claim, from which the engine links, groups and ranks findings.
+
+use jiff::Timestamp;
+use smol_str::SmolStr;
+
+use super::Relation;
+use crate::report::Subject;
+
+/// What a check knows about a finding besides its words.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Circumstances {
+    /// Which of the cases of its check it is; empty if the check has only one.
+    pub kind: SmolStr,
+    /// The other subjects that are involved.
+    pub related: Vec<(Relation, Subject)>,
+    /// When the symptom began, if that was before the check could confirm it.
+    pub onset: Option<Timestamp>,
+    /// The members of its Raft group that are not heard in the latest epoch.
+    pub silent_peers: Vec<SmolStr>,
+    pub gain: Option<Gain>,
+    /// The reason that Kubernetes gives, such as `OOMKilled`.
+    pub reason: Option<SmolStr>,
+    /// The Kubernetes node that failed or evicted the pod.
+    pub lost_node: Option<SmolStr>,
+    /// When the process started whose end is reported.
+    pub previous_start: Option<Timestamp>,
+    /// When the process started that replaced it.
+    pub start: Option<Timestamp>,
+    /// Whether the cluster that it is about is a single server without a cluster.
+    pub is_standalone: bool,
+}
+
+/// What acting on advice would gain.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Gain {
+    pub amount: u64,
+    pub unit: &'static str,
+}
+
+impl Circumstances {
+    /// The subjects that stand in one relation to that of the finding.
+    pub fn related_by(&self, relation: Relation) -> impl Iterator<Item = &Subject> {
+        self.related.iter().filter(move |(own, _)| *own == relation).map(|(_, subject)| subject)
+    }
+}

@@ -1,0 +1,14 @@
+//! What only the checks, the engine and the outputs of this workspace share. It may change in any release.
+
+mod circumstances;
+mod profile;
+mod relation;
+mod trouble;
+
+pub use circumstances::{Circumstances, Gain};
+pub use profile::{Marks, Profile, Role};
+pub use relation::Relation;
+pub use trouble::Trouble;
+
+/// The endpoint of evidence from a server log.
+pub const LOG: &str = "LOG";

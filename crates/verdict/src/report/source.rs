@@ -1,0 +1,71 @@
+//! What each source of evidence covers.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::SystemReport;
+use crate::words::count;
+
+/// One kind of evidence about a system.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[doc(hidden)]
+pub struct SourceCoverage {
+    /// `epochs`, `logs` or `Kubernetes objects`.
+    pub name: String,
+    /// How much of it there is, such as `3 logs`.
+    pub extent: String,
+    /// Whether it shows the state of the system at known moments, which most checks need.
+    pub shows_state: bool,
+    /// Whether it comes from NATS itself, and not from the platform that runs it.
+    pub shows_nats: bool,
+}
+
+impl SourceCoverage {
+    pub fn of_epochs(epochs: usize) -> Self {
+        Self {
+            name: "epochs".into(),
+            extent: count(epochs, "epoch", "epochs"),
+            shows_state: true,
+            shows_nats: true,
+        }
+    }
+
+    pub fn of_logs(logs: usize) -> Self {
+        Self {
+            name: "logs".into(),
+            extent: count(logs, "log", "logs"),
+            shows_state: false,
+            shows_nats: true,
+        }
+    }
+
+    pub fn of_pods(pods: usize) -> Self {
+        Self {
+            name: "Kubernetes objects".into(),
+            extent: count(pods, "pod", "pods"),
+            shows_state: false,
+            shows_nats: false,
+        }
+    }
+}
+
+impl SystemReport {
+    /// Whether it has evidence, and none of that shows the state of the system.
+    #[doc(hidden)]
+    pub fn lacks_state(&self) -> bool {
+        !self.sources.is_empty() && !self.sources.iter().any(|source| source.shows_state)
+    }
+
+    /// Whether it has evidence, and none of that comes from NATS itself.
+    #[doc(hidden)]
+    pub fn lacks_nats(&self) -> bool {
+        !self.sources.is_empty() && !self.sources.iter().any(|source| source.shows_nats)
+    }
+
+    /// Its kinds of evidence, such as `logs and Kubernetes objects`.
+    #[doc(hidden)]
+    pub fn source_names(&self) -> String {
+        let names: Vec<&str> = self.sources.iter().map(|source| source.name.as_str()).collect();
+        names.join(" and ")
+    }
+}

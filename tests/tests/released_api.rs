@@ -1,7 +1,7 @@
 //! Programs written against the Rust API of each release. The test is that they compile.
 //!
-//! An error here means that a public item was removed, renamed or changed. Restore it: the files in
-//! `tests/released` are never edited. `cargo xtask release` adds the line for a new release.
+//! An error here means that a public item was removed, renamed or changed, or that a type gained a field.
+//! Restore it: the files in `tests/released` are never edited. `cargo xtask release` adds the line for a new release.
 
 #![allow(warnings, unused, deprecated, unused_qualifications, elided_lifetimes_in_paths)]
 #![allow(clippy::all, clippy::pedantic, clippy::restriction)]
@@ -22,9 +22,14 @@ include!("../released/fields.rs");
 #[test]
 fn the_program_of_every_release_is_compiled() {
     let source = include_str!("released_api.rs");
-    for path in nats_hindsight_tests::released::stored("api.rs").unwrap() {
-        let release = path.parent().and_then(|folder| folder.file_name()).unwrap().display();
-        assert!(source.contains(&format!("/{release}/api.rs\");")), "{release} is not included");
+    for file in ["api.rs", "literals.rs"] {
+        for path in nats_hindsight_tests::released::stored(file).unwrap() {
+            let release = path.parent().and_then(|folder| folder.file_name()).unwrap().display();
+            assert!(
+                source.contains(&format!("/{release}/{file}\");")),
+                "{release}/{file} is not included"
+            );
+        }
     }
 }
 
@@ -39,3 +44,4 @@ macro_rules! release {
 release!(before_0_1_0, "../released/before-0.1.0/api.rs");
 release!(v0_1_0, "../released/0.1.0/api.rs");
 release!(v0_2_0, "../released/0.2.0/api.rs");
+release!(literals_0_2_0, "../released/0.2.0/literals.rs");

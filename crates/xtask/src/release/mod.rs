@@ -63,13 +63,14 @@ impl Release {
             &command_line::offered(&self.query)?,
         )?;
         files::write(&build, draft.path())?;
-        fs::write(draft.path().join("api.rs"), api::program(&build.source)?)?;
+        api::record(&build.source, draft.path())?;
         fs::rename(draft.keep(), &folder)?;
         let mut program = File::options()
             .append(true)
             .open(workspace_root().join("tests/tests/released_api.rs"))?;
         let module = version.replace(|c: char| !c.is_ascii_alphanumeric(), "_");
         writeln!(program, "release!(v{module}, \"../released/{version}/api.rs\");")?;
+        writeln!(program, "release!(literals_{module}, \"../released/{version}/literals.rs\");")?;
         Ok(writeln!(io::stdout(), "{}", folder.display())?)
     }
 }

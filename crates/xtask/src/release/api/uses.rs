@@ -1,6 +1,6 @@
 //! For each kind of item, code that compiles only while the item can be used as it was released.
 //!
-//! Each use is a function named `f` on one line. The macros `closed!` and `open!` are defined in
+//! Each use is a function named `f` on one line. The macro `open!` is defined in
 //! `tests/released/fields.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,10 +10,6 @@ use serde_json::Value;
 
 use super::crates::{Crates, Item, tagged};
 use super::syntax::{Generics, Syntax, angled};
-
-/// Types that may gain fields although serde does not read or write them: `--limit` has a name for
-/// each field of `Limits`.
-const GROWING: [&str; 1] = ["Limits"];
 
 /// Traits that the compiler implements and that no program is expected to rely on.
 const INCIDENTAL: [&str; 6] =
@@ -141,21 +137,45 @@ fn trait_name(block: Item<'_>) -> Option<String> {
     block.key_of(&block.inner().1["trait"]["id"])?.1.pop()
 }
 
-/// The variants and fields of a type. Unless the type may grow, the fields are all that it has.
+/// A struct, or the variants of an enum, as a program names them after `use … as S`.
+fn parts(item: Item<'_>) -> Vec<(String, Item<'_>)> {
+    match item.inner() {
+        ("enum", inner) => {
+            item.others(&inner["variants"]).map(|one| (format!("S::{}", one.name()), one)).collect()
+        }
+        ("struct", _) => vec![("S".to_owned(), item)],
+        _ => Vec::new(),
+    }
+}
+
+/// Patterns without `..`, which stop compiling when a field is added, as a literal does.
+pub(super) fn all_fields(crates: &Crates<'_>, item: Item<'_>, path: &str) -> Option<String> {
+    let syntax = Syntax::new(crates, item);
+    let mut patterns = Vec::new();
+    for (name, part) in parts(item) {
+        if let (fields, true) = fields(syntax, part) {
+            let names = fields.iter().filter_map(|field| field.split(':').next());
+            let fields: Vec<String> = names.map(|name| format!("{name}: _")).collect();
+            patterns.push(format!("{name} {{{}}}", fields.join(", ")));
+        }
+    }
+    if patterns.is_empty() {
+        return None;
+    }
+    let generics = syntax.generics(&[&item.inner().1["generics"]])?;
+    let body = format!("use {path} as S; matches!(x, {});", patterns.join(" | "));
+    Some(function(&generics, &format!("(x: &{path}{})", angled(&generics.names)), &body))
+}
+
+/// The variants and fields of a type.
 fn shape(syntax: Syntax<'_>, path: &str, impls: &[Item<'_>]) -> Option<String> {
     let (item, (kind, inner)) = (syntax.item, syntax.item.inner());
     let generics = syntax.generics(&[&inner["generics"]])?;
     let this = format!("{path}{}", angled(&generics.names));
     let syntax = Syntax { this: &this, ..syntax };
     let implements = |name: &str| impls.iter().any(|one| trait_name(*one).as_deref() == Some(name));
-    let parts: Vec<(String, Item<'_>)> = match kind {
-        "enum" => {
-            item.others(&inner["variants"]).map(|one| (format!("S::{}", one.name()), one)).collect()
-        }
-        _ => vec![("S".to_owned(), item)],
-    };
     let (mut written, mut can_be_built) = (Vec::new(), true);
-    for (name, part) in parts {
+    for (name, part) in parts(item) {
         let (fields, is_whole) = fields(syntax, part);
         can_be_built &= is_whole;
         if kind == "enum" || is_whole || !fields.is_empty() {
@@ -165,12 +185,9 @@ fn shape(syntax: Syntax<'_>, path: &str, impls: &[Item<'_>]) -> Option<String> {
     if written.is_empty() {
         return None;
     }
-    let grows =
-        implements("Serialize") || implements("Deserialize") || GROWING.contains(&item.name());
-    let check = if can_be_built && !grows { "closed" } else { "open" };
-    let mut body = format!("use {path} as S; {check}!(x, {});", written.join(", "));
+    let mut body = format!("use {path} as S; open!(x, {});", written.join(", "));
     let has_types = generics.names.iter().any(|name| !name.starts_with('\''));
-    if kind == "struct" && can_be_built && grows && implements("Default") && !has_types {
+    if kind == "struct" && can_be_built && implements("Default") && !has_types {
         body.push_str(" S { ..Default::default() };");
     }
     Some(function(&generics, &format!("(x: &{this})"), &body))

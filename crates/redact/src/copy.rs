@@ -16,6 +16,7 @@ use rayon::prelude::*;
 use crate::key::Key;
 use crate::logs::Logs;
 use crate::map::Map;
+use crate::naming::Naming;
 use crate::redactor::{KINDS, Redactor};
 use crate::verify::{Format, Hit, Originals};
 
@@ -178,7 +179,8 @@ fn write(
     if !draft.folder.is_empty()? {
         return Err(io::Error::new(io::ErrorKind::AlreadyExists, "it is not empty").into());
     }
-    let logs = Logs::new(redactor)?;
+    let naming = Naming::Pseudonyms(redactor);
+    let logs = Logs::new(&naming)?;
     let intake = intake::open_copying(sources, limits, Some(&logs), &|_, _| progress(0, 0))?;
     let (paths, numbers): (Vec<&str>, Vec<usize>) = intake.copied_logs().into_iter().unzip();
     let (left_out, mut note) = left_out(redactor, &intake);
@@ -189,13 +191,13 @@ fn write(
     {
         return Err(CopyError::Nothing);
     }
-    for ((path, number), input) in redactor.log_paths(&paths).iter().zip(numbers).zip(&paths) {
+    for ((path, number), input) in naming.log_paths(&paths).iter().zip(numbers).zip(&paths) {
         io::copy(&mut logs.open(number)?, draft.file(path, Format::Log, input)?.get_mut())?;
     }
     if let Some(platform) = intake.platform() {
         let mut objects =
             draft.file(Path::new("kubernetes.json"), Format::Json, "the Kubernetes objects")?;
-        redactor.objects(platform, &mut objects)?;
+        naming.objects(platform, &mut objects)?;
         objects.flush()?;
     }
     let lost = epochs(redactor, &intake, &Mutex::new(&mut draft), progress)?;

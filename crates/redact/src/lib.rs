@@ -11,6 +11,7 @@
 //! | `words` | lists the fixed words, which are never replaced in a message |
 //! | `fields`, `bodies` | turn the declared columns into an allow-list, and apply it to a reply |
 //! | `lines`, `epochs`, `logs`, `objects` | write each kind of input |
+//! | `naming`, `excerpt` | let `hindsight cut` write logs and objects with their real names |
 //! | `verify` | searches the result for the originals |
 //! | `copy`, `map` | put these together, and translate back |
 
@@ -18,6 +19,8 @@ mod addresses;
 mod bodies;
 mod copy;
 mod epochs;
+#[doc(hidden)]
+pub mod excerpt;
 mod fields;
 mod key;
 mod lines;
@@ -25,6 +28,7 @@ mod logs;
 mod map;
 mod messages;
 mod names;
+mod naming;
 mod numbers;
 mod objects;
 mod redactor;

@@ -8,22 +8,20 @@ use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use jiff::Timestamp;
 use jiff::tz::Offset;
 use nats_hindsight_bundle::log::{Level, Line, Origin, Stamp};
+use nats_hindsight_files::NewFolder;
 use nats_hindsight_model::logs::{Copier, OnLine, pieces};
 use nats_hindsight_model::rows::Holds;
 use smol_str::SmolStr;
-use tempfile::TempDir;
 
 use crate::messages::code_location;
 use crate::names::is_number;
-use crate::redactor::{Redactor, count};
-
-const DROPPED: &str = "(dropped by hindsight redact)";
+use crate::naming::Naming;
+use crate::redactor::count;
 
 /// Most processes whose last debug line waits to be written.
 const MAX_WAITING: usize = 256;
@@ -34,30 +32,25 @@ const FILE_WORDS: [&str; 10] =
 
 /// The copies of all logs, until their names are known.
 pub(crate) struct Logs<'a> {
-    redactor: &'a Redactor,
-    folder: TempDir,
-    count: AtomicUsize,
+    naming: &'a Naming<'a>,
+    /// It is never committed, so it is private and is also removed after a signal.
+    folder: Mutex<NewFolder>,
     failure: Mutex<Option<io::Error>>,
 }
 
 impl<'a> Logs<'a> {
-    pub(crate) fn new(redactor: &'a Redactor) -> io::Result<Self> {
-        Ok(Self {
-            redactor,
-            folder: tempfile::tempdir()?,
-            count: AtomicUsize::new(0),
-            failure: Mutex::default(),
-        })
-    }
-
-    fn path(&self, number: usize) -> PathBuf {
-        self.folder.path().join(number.to_string())
+    pub(crate) fn new(naming: &'a Naming<'a>) -> io::Result<Self> {
+        let folder = Mutex::new(NewFolder::create(&std::env::temp_dir())?);
+        Ok(Self { naming, folder, failure: Mutex::default() })
     }
 
     /// Opens a finished copy.
     pub(crate) fn open(&self, number: usize) -> io::Result<File> {
-        let failure = self.failure.lock().unwrap_or_else(PoisonError::into_inner).take();
-        failure.map_or_else(|| File::open(self.path(number)), Err)
+        if let Some(error) = self.failure.lock().unwrap_or_else(PoisonError::into_inner).take() {
+            return Err(error);
+        }
+        let folder = self.folder.lock().unwrap_or_else(PoisonError::into_inner);
+        File::open(folder.files().get(number).ok_or(io::ErrorKind::NotFound)?)
     }
 
     fn note(&self, result: io::Result<()>) {
@@ -69,8 +62,10 @@ impl<'a> Logs<'a> {
 
 impl Copier for Logs<'_> {
     fn begin(&self) -> (usize, Box<OnLine<'_>>) {
-        let number = self.count.fetch_add(1, Ordering::Relaxed);
-        let file = File::create(self.path(number)).map_err(|error| self.note(Err(error)));
+        let mut folder = self.folder.lock().unwrap_or_else(PoisonError::into_inner);
+        let number = folder.files().len();
+        let file =
+            folder.file(Path::new(&number.to_string())).map_err(|error| self.note(Err(error)));
         let mut copy =
             LogCopy { logs: self, file: file.ok().map(BufWriter::new), waiting: BTreeMap::new() };
         (number, Box::new(move |line| copy.add(line)))
@@ -86,22 +81,18 @@ struct LogCopy<'a> {
 
 impl LogCopy<'_> {
     fn add(&mut self, line: &Line<'_>) {
-        let redactor = self.logs.redactor;
+        let naming = self.logs.naming;
         if line.origin == Origin::Skipped {
-            return count(&redactor.dropped.lines, 1);
+            return naming.count_dropped_line();
         }
         let mut message = String::new();
         let is_debug = line.level.is_some_and(|level| level < Level::Info);
-        let mut add = |holds: Option<Holds>, text: &str| match holds {
-            Some(Holds::Message) => redactor.append_message(text, &mut message),
-            Some(holds) => message.push_str(&redactor.text(holds, text)),
-            None => message.push_str(text),
-        };
+        let mut add = |holds: Option<Holds>, text: &str| naming.append(holds, text, &mut message);
         if let Some(frame) = frame(line) {
             message = frame;
         } else if is_debug || !pieces(line, &mut add) {
-            count(&redactor.dropped.lines, 1);
-            DROPPED.clone_into(&mut message);
+            naming.count_dropped_line();
+            naming.placeholder().clone_into(&mut message);
         }
         if !is_debug || self.waiting.len() > MAX_WAITING {
             self.write_waiting();
@@ -131,14 +122,14 @@ impl LogCopy<'_> {
             if let Some(last) = last {
                 self.write(
                     &Line { label: &label, within: [&namespace, &container], ..last },
-                    DROPPED,
+                    self.logs.naming.placeholder(),
                 );
             }
         }
     }
 
     fn write(&mut self, line: &Line<'_>, message: &str) {
-        let start = self.logs.redactor.start(line);
+        let start = self.logs.naming.start(line);
         if let Some(file) = &mut self.file {
             self.logs.note(writeln!(file, "{start}{message}"));
         }
@@ -188,7 +179,21 @@ fn harmless(text: &str) -> String {
     text.replace(|c: char| !c.is_ascii_alphanumeric() && !".-_".contains(c), "_")
 }
 
-impl Redactor {
+impl Naming<'_> {
+    /// What stands for a message that is left out.
+    const fn placeholder(&self) -> &'static str {
+        match self {
+            Self::Pseudonyms(_) => "(dropped by hindsight redact)",
+            Self::Originals => "(dropped by hindsight cut)",
+        }
+    }
+
+    fn count_dropped_line(&self) {
+        if let Self::Pseudonyms(redactor) = self {
+            count(&redactor.dropped.lines, 1);
+        }
+    }
+
     /// What stands before the message of a line.
     fn start(&self, line: &Line<'_>) -> String {
         let mut start = line.stamp.map(stamped).unwrap_or_default();
@@ -271,6 +276,10 @@ impl Redactor {
 
     fn file_name(&self, name: &str) -> String {
         let name = [".gz", ".zst"].iter().find_map(|it| name.strip_suffix(it)).unwrap_or(name);
+        // A log without a banner is named after its file.
+        if matches!(self, Self::Originals) {
+            return if name.trim_matches('.').is_empty() { "log" } else { name }.to_owned();
+        }
         let is_counted = name.split('.').filter(|token| is_number(token)).count() < 3;
         let token = |token: &str| {
             let mark = ["-previous", "_previous", "-prev", "_prev"]

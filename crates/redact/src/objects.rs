@@ -7,13 +7,13 @@ use nats_hindsight_model::rows::Holds;
 use serde_json::{Value, json};
 use smol_str::SmolStr;
 
-use crate::redactor::Redactor;
+use crate::naming::Naming;
 
 /// The names by which the container of a server is known.
 const SERVER: [&str; 2] = ["nats", "nats-server"];
 
-impl Redactor {
-    /// One list for each kind that the input has. The objects of all workloads are kept, because they decide which joins
+impl Naming<'_> {
+    /// One list for each kind that the input has. A redacted copy passes all workloads, because they decide which joins
     /// are ambiguous.
     pub(crate) fn objects(
         &self,

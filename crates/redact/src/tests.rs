@@ -10,6 +10,7 @@ use nats_hindsight_snapshot::wire::{self, fields_of};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
 
+use crate::naming::Naming;
 use crate::verify::{Format, Originals};
 use crate::{Key, Map, Redactor};
 
@@ -113,7 +114,7 @@ fn every_field_that_a_struct_of_the_model_reads_is_declared() {
 
 #[test]
 fn no_log_takes_the_place_of_a_folder() {
-    let paths = redactor().log_paths(&["dump", "dump, entry nats-0"]);
+    let paths = Naming::Pseudonyms(&redactor()).log_paths(&["dump", "dump, entry nats-0"]);
     assert!(!paths[1].starts_with(&paths[0]), "{paths:?}");
 }
 
@@ -230,7 +231,7 @@ proptest! {
         it.system(&text);
         it.sentence(&format!("These streams are offline: {text}. `nats server report jetstream` shows more."));
         restored(&it, &format!("{text}…{text}"));
-        it.log_paths(&[&text]);
+        Naming::Pseudonyms(&it).log_paths(&[&text]);
         let words = it.learned().originals.clone();
         prop_assert_eq!(Originals::of(&it, &words).unwrap().in_pseudonyms(), None);
     }

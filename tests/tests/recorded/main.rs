@@ -17,6 +17,7 @@ mod cli_commands;
 mod columns;
 mod consumers_of_formats;
 mod crowds;
+mod cut_tickets;
 mod damage;
 mod deleted;
 mod determinism;

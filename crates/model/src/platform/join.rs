@@ -128,6 +128,16 @@ impl Platform {
         self.with(of_servers.map(|(at, workload)| (at, workload.clone())).collect(), last_epoch)
     }
 
+    /// The objects of some workloads, given as `namespace/name`, with their events and nodes.
+    #[must_use]
+    pub fn restricted_to(&self, names: &[String]) -> Self {
+        let named = self.workloads.iter().filter(|it| names.contains(&it.full_name()));
+        let Joined { mut workloads, nodes, kinds, newest, .. } =
+            self.with(named.cloned().enumerate().collect(), 0);
+        let events = workloads.iter_mut().flat_map(|it| std::mem::take(&mut it.events)).collect();
+        Self { workloads, events, nodes: nodes.into_values().collect(), kinds, newest }
+    }
+
     fn with(&self, chosen: Chosen, epoch: usize) -> Joined {
         let mut workloads: Vec<Workload> = chosen.into_values().collect();
         for workload in &mut workloads {

@@ -1,5 +1,10 @@
 //! `hindsight cut`: a part of a recording as a recording of its own.
 
+mod contents;
+mod expected;
+mod period;
+mod ticket;
+
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -23,7 +28,11 @@ Examples:
   hindsight cut recordings --from 2026-12-24T09:00Z --to 2026-12-24T09:30Z --out outage.ndjson.zst
   hindsight cut recordings --finding 5023 --out case.ndjson.zst    # for a ticket, or for a test
 
-The bytes of the replies stay as they were recorded.";
+The bytes of the replies stay as they were recorded. If a finding needs log lines or Kubernetes
+objects, the cut is a ZIP archive that also holds these, without their secrets.";
+
+const ARCHIVES: &str =
+    "archives of `nats audit gather` cannot be cut; each is one epoch, so copy the file";
 
 #[derive(Debug, Args)]
 #[command(after_help = EXAMPLES)]
@@ -42,7 +51,14 @@ pub(crate) struct CutArgs {
 
 pub(crate) fn run(args: &CutArgs, rules: &Rules) -> Result<ExitCode, CliError> {
     interrupt::discard_output_on_signal()?;
-    let mut intake = sources::open(&args.sources)?;
+    let limits = sources::limits(&args.sources)?;
+    let sources = sources::held(args.sources.paths(), &limits)?;
+    let mut intake = sources::open_sources(&sources, &limits)?;
+    if intake.has_logs() || intake.platform().is_some() {
+        // It is read again, because only copies of logs need a temporary folder.
+        drop(intake);
+        return ticket::cut(args, &sources, rules).map(|()| ExitCode::SUCCESS);
+    }
     let all = intake.epochs.len();
     if all == 0 {
         print_message("error", sources::no_epoch(intake.inputs.len() + intake.problems.len()));
@@ -58,9 +74,7 @@ pub(crate) fn run(args: &CutArgs, rules: &Rules) -> Result<ExitCode, CliError> {
         return Err(CliError::Usage(text.to_owned()));
     }
     if intake.epochs.iter().any(nats_hindsight_model::intake::EpochIndex::is_archive) {
-        let text =
-            "archives of `nats audit gather` cannot be cut; each is one epoch, so copy the file";
-        return Err(CliError::Usage(text.to_owned()));
+        return Err(CliError::Usage(ARCHIVES.to_owned()));
     }
     write(&intake, &args.out).map_err(results::failed(&args.out))?;
     if intake.epochs.iter().any(survey::has_credential) {
@@ -86,7 +100,7 @@ fn findings(report: &Report) -> impl Iterator<Item = &Finding> {
     report.systems.iter().flat_map(|system| &system.findings)
 }
 
-/// Leaves out epochs as long as the findings are still found: first large parts, then smaller ones.
+/// Leaves out epochs as long as the findings are still found.
 fn shrink(intake: &mut Intake, id: &str, rules: &Rules) -> Result<(), CliError> {
     let mut options = Options { checks: rules.checks().to_vec(), ..Options::default() };
     let report = judge(intake, &options)?;
@@ -95,17 +109,30 @@ fn shrink(intake: &mut Intake, id: &str, rules: &Rules) -> Result<(), CliError> 
     options.checks.retain(|check| wanted.iter().any(|one| one.code == check.code));
     let key = |one: &Finding| (one.fingerprint.clone(), one.worst_severity);
     let wanted: BTreeSet<_> = wanted.into_iter().map(key).collect();
-    let shows = |intake: &Intake| -> Result<bool, CliError> {
-        Ok(wanted.is_subset(&findings(&judge(intake, &options)?).map(key).collect()))
-    };
-    let mut size = intake.epochs.len() / 2;
+    minimise(
+        intake,
+        |it| &mut it.epochs,
+        |intake| {
+            Ok(!intake.epochs.is_empty()
+                && wanted.is_subset(&findings(&judge(intake, &options)?).map(key).collect()))
+        },
+    )
+}
+
+/// Removes items from a list in `whole` as long as the rest suffices: first large parts, then smaller ones.
+fn minimise<W, T>(
+    whole: &mut W,
+    list: fn(&mut W) -> &mut Vec<T>,
+    suffices: impl Fn(&W) -> Result<bool, CliError>,
+) -> Result<(), CliError> {
+    let mut size = list(whole).len() / 2;
     while size > 0 {
         let mut at = 0;
-        while at < intake.epochs.len() {
-            let to = (at + size).min(intake.epochs.len());
-            let without: Vec<_> = intake.epochs.drain(at..to).collect();
-            if intake.epochs.is_empty() || !shows(intake)? {
-                intake.epochs.splice(at..at, without);
+        while at < list(whole).len() {
+            let to = (at + size).min(list(whole).len());
+            let without: Vec<T> = list(whole).drain(at..to).collect();
+            if !suffices(whole)? {
+                list(whole).splice(at..at, without);
                 at += size;
             }
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow::Continue;
 
 use nats_hindsight_analyzer::{Limits, Source, registry};
-use nats_hindsight_model::intake::Intake;
+use nats_hindsight_model::intake::{self, Intake};
 use nats_hindsight_redact::{Key, copy};
 use nats_hindsight_tests::cases::{self, KINDS};
 use nats_hindsight_tests::recording::open_folder;
@@ -53,9 +53,12 @@ fn every_case_gives_the_same_verdicts_when_it_is_redacted() {
             return None;
         }
         let (recording, folder) = (case.recording(), tempfile::tempdir().unwrap());
-        let source = Source::Held { name: "case".into(), bytes: recording.to_bytes().into() };
+        let mut sources = case.evidence();
+        if !recording.epochs.is_empty() {
+            sources.push(Source::Held { name: "case".into(), bytes: recording.to_bytes().into() });
+        }
         let key = Key::new(case.code.repeat(2).as_bytes()).unwrap();
-        let copied = copy(&[source], &Limits::default(), &key, folder.path(), &|_, _| Continue(()));
+        let copied = copy(&sources, &Limits::default(), &key, folder.path(), &|_, _| Continue(()));
         let copied = copied.unwrap_or_else(|error| panic!("{}: {error}", case.path.display()));
         copied.folder.commit().unwrap();
         let names = copied.map.restorer(str::to_owned).unwrap();
@@ -68,7 +71,8 @@ fn every_case_gives_the_same_verdicts_when_it_is_redacted() {
                 findings.map(|it| json!([it.subject, it.worst_severity, it.details.get("kind")]));
             verdicts.chain(findings).map(|it| names.json(it).to_string()).collect()
         };
-        let (original, redacted) = (said(&recording.open()), said(&open_folder(folder.path())));
+        let original = intake::open(&sources, &Limits::default(), &|_, _| Continue(())).unwrap();
+        let (original, redacted) = (said(&original), said(&open_folder(folder.path())));
         let (lost, new) =
             (original.difference(&redacted).next(), redacted.difference(&original).next());
         (original != redacted).then(|| format!("{}: {lost:?} became {new:?}", case.path.display()))
@@ -82,9 +86,9 @@ fn every_check_has_cases_of_every_kind() {
     let there: BTreeSet<(String, String)> =
         cases::all().into_iter().map(|case| (case.code, case.kind.to_owned())).collect();
     let mut lacking = Vec::new();
-    // Cases edit epochs. `recorded/logs` and `recorded/platform` test the other checks.
-    for check in registry::all().into_iter().filter(|check| check.reads_epochs()) {
-        for kind in KINDS {
+    for check in registry::all() {
+        // Only epochs have requests that can go unanswered.
+        for kind in KINDS.into_iter().filter(|kind| *kind != "unknown" || check.reads_epochs()) {
             if !there.contains(&(check.code.to_owned(), kind.to_owned())) {
                 lacking.push(format!("{} has no case {kind}_*.toml", check.code));
             }

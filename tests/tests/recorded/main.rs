@@ -10,6 +10,7 @@ mod accepted;
 mod advice;
 mod all_clear;
 mod blindness;
+mod case_evidence;
 mod causes;
 mod changes;
 mod check_smoke;

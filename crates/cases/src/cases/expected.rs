@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use toml::Spanned;
 
+use super::evidence;
 use crate::verdicts::{Judged, subject_name};
 
 /// The expected result for one subject.
@@ -16,7 +17,8 @@ use crate::verdicts::{Judged, subject_name};
 pub(super) struct Expected {
     /// As tests write it; `user NAME` and `account NAME` where keys differ from recording to recording.
     pub(super) subject: String,
-    /// One word per epoch. Who gives none expects what fits the kind of the case.
+    /// One word per epoch, or one in all if the case has `evidence`.
+    /// Who gives none expects what fits the kind of the case.
     verdicts: Option<Spanned<Vec<String>>>,
     /// First and last epoch with a finding.
     epochs: Option<Spanned<[usize; 2]>>,
@@ -58,8 +60,13 @@ impl Wrong {
 }
 
 impl Expected {
-    pub(super) fn mismatches(&self, code: &str, subject: &str, judged: &Judged) -> Vec<Wrong> {
-        let verdicts = judged.verdicts(code, subject);
+    pub(super) fn mismatches(
+        &self,
+        code: &str,
+        subject: &str,
+        verdicts: &[String],
+        judged: &Judged,
+    ) -> Vec<Wrong> {
         let epochs = verdicts.iter().enumerate().filter(|(_, word)| word.starts_with("unknown"));
         let hidden: BTreeSet<String> =
             epochs.flat_map(|(epoch, _)| judged.hidden_by(code, epoch)).collect();
@@ -105,6 +112,11 @@ impl Expected {
         Some(Wrong { text, fix: is_toml.then(|| (wanted.span(), found.to_string())) })
     }
 
+    /// Whether it has a key that refers to the verdicts of single epochs.
+    pub(super) const fn names_epochs(&self) -> bool {
+        self.epochs.is_some() || self.hidden_by.is_some()
+    }
+
     /// The expected verdicts.
     pub(super) fn verdicts(&self) -> Vec<String> {
         self.verdicts.as_ref().map(|verdicts| verdicts.get_ref().clone()).unwrap_or_default()
@@ -113,7 +125,9 @@ impl Expected {
 
 /// For a subject that the check never judged, which is usually misspelt.
 fn subjects_instead(judged: &Judged) -> String {
-    let all: BTreeSet<String> = judged.log.iter().map(|row| subject_name(&row.subject)).collect();
+    let mut all: BTreeSet<String> =
+        judged.log.iter().map(|row| subject_name(&row.subject)).collect();
+    all.extend(judged.report.systems.iter().flat_map(|system| evidence::subjects(judged, system)));
     if all.is_empty() {
         return "the check judged nothing in this recording".to_owned();
     }

@@ -11,6 +11,7 @@ use super::{Case, KINDS};
 
 /// Keys by which a case is recognized in a file of any name.
 const KEYS: &[&str] = &["about", "fixture"];
+const KEYS_WITH_EVIDENCE: &[&str] = &["about", "subject", "verdicts"];
 
 const NAMING: &str = "the name of a case is fires_WHAT.toml, quiet_WHAT.toml or unknown_WHAT.toml";
 
@@ -51,9 +52,11 @@ pub fn find_noting(
                 .map_err(|error| io::Error::new(error.kind(), format!("{shown}: {error}")))?;
             let (code, path) = (code.clone().into_owned(), path.clone());
             cases.push(Case { code, kind, path, file, check });
-        } else if check.is_some() && resembles_toml(path, KEYS) {
+        } else if check.is_some()
+            && (resembles_toml(path, KEYS) || resembles_toml(path, KEYS_WITH_EVIDENCE))
+        {
             return Err(io::Error::other(format!("{shown}: {NAMING}")));
-        } else if has_keys(path, KEYS) {
+        } else if has_keys(path, KEYS) || has_keys(path, KEYS_WITH_EVIDENCE) {
             note(&format!("{shown} is not run; {NAMING}"));
         }
     }

@@ -1,10 +1,11 @@
-//! Cases as files: a recording, a few named edits, and the expected verdicts.
+//! Cases as files: a recording, a few named edits, logs and Kubernetes objects, and the expected verdicts.
 //!
 //! A case is `<CODE>/<kind>_<what>.toml`, and its kind is `fires`, `quiet` or `unknown`. Cases are found by
 //! their file names; there is no list. A case shows a reader of the check one situation.
 
 mod endpoints;
 mod events;
+mod evidence;
 mod expected;
 mod find;
 pub mod rows;
@@ -23,10 +24,12 @@ use nats_hindsight_analyzer::engine::Options;
 use nats_hindsight_analyzer::inventory::Inventory;
 use nats_hindsight_analyzer::registry;
 use nats_hindsight_analyzer::settings::Settings;
+use nats_hindsight_model::intake::{Intake, Source};
 use nats_hindsight_settings::file::TomlFile;
 use serde::Deserialize;
 use serde_json::Value;
 
+use self::evidence::Evidence;
 use self::expected::Expected;
 pub use self::expected::Wrong;
 #[doc(hidden)]
@@ -59,7 +62,13 @@ struct Script {
     /// The situation, in one sentence.
     about: String,
     /// A recording: its path from the case, or its name in [`fixtures`].
-    fixture: String,
+    fixture: Option<String>,
+    /// Server logs and Kubernetes objects.
+    #[serde(default)]
+    evidence: Vec<Evidence>,
+    /// The values of `--log-zone`.
+    #[serde(default)]
+    log_zones: Vec<String>,
     /// Use only this epoch of it.
     epoch: Option<usize>,
     /// Make this number of epochs from the first one.
@@ -120,12 +129,17 @@ impl Case {
         } else if !script.about.ends_with('.') {
             wrong.push(Wrong::new("`about` is not a sentence".to_owned()));
         }
-        let judged = judge_opened(&script.recording().open(), script.options(check));
+        let judged = judge_opened(&script.open(), script.options(check));
         let (mut said, mut wanted) = (Vec::new(), Vec::new());
         for expected in &script.expected {
             let subject = script.subject(&expected.subject);
-            wrong.extend(expected.mismatches(&self.code, &subject, &judged));
-            said.extend(judged.verdicts(&self.code, &subject));
+            let verdicts = if script.evidence.is_empty() {
+                judged.verdicts(&self.code, &subject)
+            } else {
+                vec![evidence::verdict(&judged, &self.code, &subject)]
+            };
+            wrong.extend(expected.mismatches(&self.code, &subject, &verdicts, &judged));
+            said.extend(verdicts);
             wanted.extend(expected.verdicts());
         }
         let is_told = expected::fits(self.kind, &said);
@@ -147,15 +161,18 @@ impl Case {
     fn script(&self) -> Result<Script, String> {
         let mut script: Script =
             self.file.parse().map_err(|error| format!("{error}\n{}", error.excerpt()))?;
-        let beside = self.path.with_file_name(&script.fixture);
-        if let Some(beside) = std::path::absolute(beside).ok().filter(|path| path.exists()) {
-            script.fixture = beside.to_string_lossy().into_owned();
-        } else if !fixtures().join(&script.fixture).exists() {
-            let (name, folder) = (script.fixture, fixtures());
-            return Err(format!(
-                "there is no recording {name}, neither beside the case nor in {}",
-                folder.display()
-            ));
+        script.validate()?;
+        let of_evidence = script.evidence.iter_mut().filter_map(|it| it.fixture.as_mut());
+        for name in script.fixture.iter_mut().chain(of_evidence) {
+            let beside = self.path.with_file_name(&*name);
+            if let Some(beside) = std::path::absolute(beside).ok().filter(|path| path.exists()) {
+                *name = beside.to_string_lossy().into_owned();
+            } else if !fixtures().join(&*name).exists() {
+                return Err(format!(
+                    "there is no recording {name}, neither beside the case nor in {}",
+                    fixtures().display()
+                ));
+            }
         }
         Ok(script)
     }
@@ -171,12 +188,18 @@ impl Case {
         self.file.as_saved(&text)
     }
 
-    /// The edited recording.
+    /// The edited recording. It has no epochs if the case has only logs or Kubernetes objects.
     ///
     /// # Panics
     /// If the file is not a case, or an edit cannot be applied.
     pub fn recording(&self) -> Recording {
         self.script().unwrap_or_else(|error| panic!("{error}")).recording()
+    }
+
+    /// The files with its logs and Kubernetes objects.
+    #[doc(hidden)]
+    pub fn evidence(&self) -> Vec<Source> {
+        self.script().map(|script| evidence::sources(&script.evidence)).unwrap_or_default()
     }
 
     /// The options with which the case runs. `None` if the file is not a case of a known check.
@@ -188,7 +211,7 @@ impl Case {
     /// Recording and epoch that the case edits, if it is a single epoch.
     pub fn edits_epoch(&self) -> Option<(String, usize)> {
         let script: Script = self.file.parse().ok()?;
-        Some((script.fixture, script.epoch?))
+        Some((script.fixture?, script.epoch?))
     }
 }
 
@@ -200,6 +223,29 @@ fn text_of(why: &(dyn Any + Send)) -> String {
 }
 
 impl Script {
+    fn validate(&self) -> Result<(), &'static str> {
+        let changes_epochs =
+            self.epoch.is_some() || self.repeat.is_some() || !self.edits.is_empty();
+        if self.fixture.is_none() && self.evidence.is_empty() {
+            Err("missing field `fixture`; a case needs a recording, `evidence`, or both")
+        } else if self.fixture.is_none() && changes_epochs {
+            Err("`epoch`, `repeat` and `edit` apply to a recording; name one with `fixture`")
+        } else if !self.evidence.is_empty() && self.expected.iter().any(Expected::names_epochs) {
+            Err(
+                "a case with `evidence` has one verdict per subject, so it cannot expect `epochs` or `hidden_by`",
+            )
+        } else {
+            Ok(())
+        }
+    }
+
+    fn open(&self) -> Intake {
+        if self.evidence.is_empty() {
+            return self.recording().open();
+        }
+        evidence::open(&self.evidence, &self.log_zones, &self.recording())
+    }
+
     fn options(&self, check: &'static Check) -> Options {
         let thresholds: Vec<(&str, i64)> =
             self.thresholds.iter().map(|(name, text)| (name.as_str(), millis(text))).collect();
@@ -208,9 +254,10 @@ impl Script {
     }
 
     fn recording(&self) -> Recording {
+        let Some(fixture) = &self.fixture else { return Recording::default() };
         let mut recording = match self.epoch {
-            Some(index) => Recording::epoch(&self.fixture, index),
-            None => Recording::fixture(&self.fixture),
+            Some(index) => Recording::epoch(fixture, index),
+            None => Recording::fixture(fixture),
         };
         if let Some(count) = self.repeat {
             let step = self.step.as_deref().map_or(3_600_000, millis);
@@ -230,7 +277,8 @@ impl Script {
 
     /// A subject as verdicts name it. Users and accounts go by long keys, so cases name them instead.
     fn subject(&self, written: &str) -> String {
-        let recording = || Recording::fixture(&self.fixture);
+        let Some(fixture) = &self.fixture else { return written.to_owned() };
+        let recording = || Recording::fixture(fixture);
         match written.split_once(' ') {
             Some(("user", name)) => recording().user(name),
             Some(("account", name)) => recording().account(name),

@@ -113,7 +113,11 @@ impl Recording {
     /// If there are none, or one is damaged.
     pub fn folder(folder: &Path) -> Self {
         let intake = open_folder(folder);
-        assert!(!intake.epochs.is_empty(), "no epochs in {}", folder.display());
+        assert!(
+            !intake.epochs.is_empty(),
+            "no epochs in {}; a case names logs and Kubernetes objects under `evidence`",
+            folder.display()
+        );
         Self::read(&intake)
     }
 
@@ -188,7 +192,7 @@ pub fn open_folder(folder: &Path) -> Intake {
     open(&[Source::Path(folder.to_owned())])
 }
 
-fn open(sources: &[Source]) -> Intake {
+pub(crate) fn open(sources: &[Source]) -> Intake {
     match intake::open(sources, &Limits::default(), &|_, _| ControlFlow::Continue(())) {
         Ok(intake) => intake,
         Err(error) => panic!("{error}"),

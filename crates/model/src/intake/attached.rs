@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use super::Intake;
 use super::input::Input;
+use super::{EpochIndex, Intake};
 use crate::logs::{LogFile, LogZone};
 use crate::platform::Platform;
 
@@ -50,6 +50,15 @@ impl Intake {
         // The list of inputs waits for their digests, and judging need not.
         let of_inputs = || self.inputs.first().map(|input| &input.attached.platform);
         self.epochs.first().map(|epoch| &epoch.platform).or_else(of_inputs)?.as_deref()
+    }
+
+    /// Puts other epochs beside its logs and Kubernetes objects.
+    #[doc(hidden)]
+    pub fn replace_epochs(&mut self, epochs: Vec<EpochIndex>) {
+        self.epochs = epochs;
+        for epoch in &mut self.epochs {
+            epoch.platform = self.inputs.first().and_then(|input| input.attached.platform.clone());
+        }
     }
 
     /// The path of each log, with the number of its copy.

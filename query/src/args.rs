@@ -43,6 +43,9 @@ pub(crate) struct Args {
     words: Vec<String>,
     #[command(flatten)]
     pub(crate) selection: Selection,
+    /// The time zone of server logs, such as `Europe/Berlin` or `+05:30`, for all or for one server or file.
+    #[arg(long, value_name = "[SERVER=]ZONE", allow_hyphen_values = true)]
+    pub(crate) log_zone: Vec<String>,
     /// Read the query from this file. Separate several with `;`.
     #[arg(long, value_name = "FILE")]
     pub(crate) file: Option<PathBuf>,

@@ -115,7 +115,7 @@ async fn run(args: &Args) -> Result<u8> {
         .map(|path| loader.config(path))
         .transpose()
         .map_err(|error| wrong(&error))?;
-    let rules = Rules::of(loader.rules().clone(), config);
+    let rules = Rules::of(loader.rules().clone(), config).with_log_zones(args.log_zone.clone());
     let mut inputs = Inputs::default();
     inputs.add(loader.files().iter().chain(&args.file));
     let session = session::open_with(&places, &rules, args.scheduler.as_deref()).await?;

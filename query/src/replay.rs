@@ -26,7 +26,7 @@ use nats_hindsight_analyzer::settings::Settings;
 use nats_hindsight_export::list::{self, Exported};
 use nats_hindsight_export::table::{Row, Value};
 use nats_hindsight_export::{ExportError, Options, Summary};
-use nats_hindsight_model::intake::{self, Source};
+use nats_hindsight_model::intake::{self, Intake, Source};
 use nats_hindsight_snapshot::format::Limits;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc::Sender;
@@ -87,9 +87,13 @@ impl Replay {
         Ok(Self { wanted, table, schema, input, properties: Arc::new(properties), metrics })
     }
 
-    fn options(&self, system: &Filed, settings: Settings) -> Options {
+    fn options(&self, system: &Filed, intake: &Intake, settings: Settings) -> Options {
         let mut checks = self.wanted.rules.checks.checks().to_vec();
-        if let Some(codes) = &self.wanted.codes {
+        // What logs and pods show may be reported by one check only because another did not run.
+        let has_only_epochs = !intake.has_logs() && intake.platform().is_none();
+        if let Some(codes) = &self.wanted.codes
+            && (has_only_epochs || codes.is_empty())
+        {
             checks.retain(|check| codes.contains(check.code));
         }
         let judging = engine::Options {
@@ -145,11 +149,12 @@ impl Replay {
             if to.rows.is_closed() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         };
         let other = |error: &dyn fmt::Display| DataFusionError::Execution(error.to_string());
-        let intake = intake::open(sources, &Limits::default(), &|_, _| wanted())
+        let mut intake = intake::open(sources, &Limits::default(), &|_, _| wanted())
             .map_err(|error| other(&error))?;
+        intake.set_log_zones(&self.wanted.rules.log_zones()?);
         let mut rows: Vec<Row> = Vec::new();
         let tables = std::slice::from_ref(&self.table);
-        let options = self.options(system, to.settings.clone());
+        let options = self.options(system, &intake, to.settings.clone());
         let read =
             nats_hindsight_export::read(&intake, tables, &options, &|_, _| wanted(), &mut |part| {
                 rows.extend(part.rows);
@@ -161,6 +166,8 @@ impl Replay {
         })?;
         // A place without any recording was read as well.
         let systems = systems.max(1);
+        // Kubernetes objects alone count as one epoch, as in a report.
+        let epochs = epochs.max(usize::from(intake.platform().is_some()));
         to.read.add(&Coverage { systems, epochs, incomplete, unreadable: intake.problems.len() });
         self.send(&mut rows, to)?;
         Ok(())

@@ -6,7 +6,7 @@ use datafusion::arrow::array::AsArray as _;
 use datafusion::arrow::datatypes::{DataType, TimestampMicrosecondType};
 use datafusion::common::DFSchema;
 use datafusion::error::{DataFusionError, Result};
-use datafusion::prelude::{Expr, SessionContext, ident, lit};
+use datafusion::prelude::{Expr, SessionContext, coalesce, ident, lit};
 use datafusion::scalar::ScalarValue;
 use jiff::Timestamp;
 use nats_hindsight_analyzer::words::first_of;
@@ -90,8 +90,15 @@ fn within(range: Range, table: &DFSchema) -> Vec<Expr> {
     let moment = |column: &str, time: Option<Timestamp>| {
         let field = table.field_with_unqualified_name(column).ok()?;
         let DataType::Timestamp(_, zone) = field.data_type() else { return None };
+        // A log gives a finding exact times, which may lie between epochs or outside them.
+        let exact = format!("{column}_at");
+        let value = if table.has_column_with_unqualified_name(&exact) {
+            coalesce(vec![ident(exact), ident(column)])
+        } else {
+            ident(column)
+        };
         Some((
-            ident(column),
+            value,
             lit(ScalarValue::TimestampMicrosecond(Some(time?.as_microsecond()), zone.clone())),
         ))
     };

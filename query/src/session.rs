@@ -53,6 +53,7 @@ pub async fn open_with(
     scheduler: Option<&str>,
 ) -> Result<SessionContext> {
     rules.settings()?;
+    rules.log_zones()?;
     let runtime = runtime()?;
     let systems = systems::list(places, runtime.object_store_registry.as_ref()).await?;
     let config = match scheduler {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::Write as _;
-use std::path::Path;
+use std::path::{Component, Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use datafusion::error::{DataFusionError, Result};
@@ -97,8 +97,7 @@ fn refuse_profile() -> Result<()> {
     Ok(())
 }
 
-/// Copies everything at an address to a folder. Each object gets a folder of its own, so that no name
-/// can lead elsewhere, and keeps its own name, which says what it is.
+/// Copies everything at an address to a folder.
 pub(crate) async fn fetch(
     address: &str,
     stores: &dyn ObjectStoreRegistry,
@@ -122,10 +121,24 @@ pub(crate) async fn fetch(
         match store.get(location).await {
             // The marker of a folder, `a/`, is listed as an empty object `a` that does not exist.
             Err(object_store::Error::NotFound { .. }) if *size == 0 => {}
-            object => save(object?, location, &to.join(number.to_string())).await?,
+            object => save(object?, location, &folder_of(location, number, to)).await?,
         }
     }
     Ok(())
+}
+
+/// Where an object is saved. Folders tell which files are one rotated log or one dump of Kubernetes, so they are kept.
+/// An object whose key is no free, plain path gets a numbered folder, so that no name can lead elsewhere.
+fn folder_of(key: &Key, number: usize, to: &Path) -> PathBuf {
+    let relative = Path::new(key.as_ref());
+    let path = to.join("objects").join(relative);
+    let is_plain = relative.components().all(|part| matches!(part, Component::Normal(_)));
+    match path.parent() {
+        Some(folder) if is_plain && !path.exists() && fs::create_dir_all(folder).is_ok() => {
+            folder.to_owned()
+        }
+        _ => to.join(number.to_string()),
+    }
 }
 
 /// Requests the one object at an address.

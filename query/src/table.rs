@@ -15,6 +15,7 @@ use datafusion::physical_plan::ExecutionPlan;
 use nats_hindsight_analyzer::registry;
 use nats_hindsight_analyzer::settings::Settings;
 use nats_hindsight_export::list::{self, Exported};
+use nats_hindsight_model::logs::LogZone;
 use nats_hindsight_settings::ConfigFile;
 use serde::{Deserialize, Serialize};
 
@@ -32,6 +33,9 @@ pub struct Rules {
     /// Digest of the checks. Another program may have others.
     digest: String,
     config: Option<ConfigFile>,
+    /// The values of `--log-zone`.
+    #[serde(default)]
+    log_zones: Vec<String>,
     /// The checks of this program. They do not travel: an executor puts in its own.
     #[serde(skip)]
     pub(crate) checks: registry::Rules,
@@ -45,7 +49,19 @@ impl Rules {
 
     /// These checks, with the settings of a file.
     pub fn of(checks: registry::Rules, config: Option<ConfigFile>) -> Self {
-        Self { digest: checks.digest(), config, checks }
+        Self { digest: checks.digest(), config, log_zones: Vec::new(), checks }
+    }
+
+    /// The same with the time zones of server logs, as `--log-zone` takes them.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_log_zones(self, log_zones: Vec<String>) -> Self {
+        Self { log_zones, ..self }
+    }
+
+    pub(crate) fn log_zones(&self) -> Result<Vec<LogZone>> {
+        let wrong = |error| DataFusionError::Configuration(format!("--log-zone: {error}"));
+        self.log_zones.iter().map(|zone| zone.parse::<LogZone>().map_err(wrong)).collect()
     }
 
     /// The settings, if this program has the same checks.

@@ -12,6 +12,7 @@ mod questions;
 mod released;
 mod selection;
 mod store;
+mod tickets;
 
 use std::os::unix::fs::symlink;
 use std::path::Path;

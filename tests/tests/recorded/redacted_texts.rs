@@ -119,3 +119,15 @@ fn only_the_names_in_reported_trouble_are_replaced() {
         );
     }
 }
+
+/// A copy keeps durations, so it would repeat the name of this connection.
+#[test]
+fn a_refusal_names_the_file_and_the_field() {
+    let connz = r#"{"server_id":"NA","now":"2026-06-01T12:00:00Z","num_connections":1,"total":1,"offset":0,"limit":1024,
+        "connections":[{"cid":1,"ip":"10.0.0.1","port":5,"name":"48123456s","rtt":"48123456s"}]}"#;
+    let work = folder([("connz.json", connz)]);
+    let ran = run(&work, &["redact", "connz.json", "--out", "out", "--map", "map"]);
+    let message = "the copy of connz.json would contain `48123456s` in the field `rtt` of CONNZ";
+    assert!(ran.code != 0 && ran.stderr.contains(message), "{ran:?}");
+    assert_eq!(sorted_entries(work.path()).len(), 1, "nothing is written");
+}

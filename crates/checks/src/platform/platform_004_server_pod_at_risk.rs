@@ -42,11 +42,7 @@ fn judge(workload: &Workload, _: &Beside<'_>) -> Option<Vec<Observed>> {
     let of_memory = |rule| seats.iter().find_map(|seat| memory(workload, seat, rule));
     let found = [
         ("gomemlimit", "a memory limit without a lower GOMEMLIMIT", of_memory(gomemlimit as Rule)),
-        (
-            "max_memory_store",
-            "more memory storage than its memory limit",
-            of_memory(max_memory_store),
-        ),
+        ("max_memory_store", "more memory storage than its limit", of_memory(max_memory_store)),
         ("one_node", "a majority of its servers on one node", one_node(workload)),
     ];
     Some(

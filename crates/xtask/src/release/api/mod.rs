@@ -43,6 +43,7 @@ fn literals(docs: &[Value], with_hidden: &[Value], growing: &BTreeSet<String>) -
     for (key, paths) in &documented.paths {
         let may_grow = paths.iter().any(|path| growing.contains(&path.replace(PREFIX, "")));
         if !may_grow
+            && !documented.item(key).is_some_and(uses::is_opaque)
             && let Some(item) = complete.item(key)
             && let Some(line) = uses::all_fields(&documented, item, &paths[0])
         {

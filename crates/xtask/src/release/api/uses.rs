@@ -148,6 +148,12 @@ fn parts(item: Item<'_>) -> Vec<(String, Item<'_>)> {
     }
 }
 
+/// Whether a struct documents none of its fields, so that no program is meant to write a literal of it.
+pub(super) fn is_opaque(item: Item<'_>) -> bool {
+    let plain = &item.inner().1["kind"]["plain"];
+    plain["has_stripped_fields"] == true && list(&plain["fields"]).is_empty()
+}
+
 /// Patterns without `..`, which stop compiling when a field is added, as a literal does.
 pub(super) fn all_fields(crates: &Crates<'_>, item: Item<'_>, path: &str) -> Option<String> {
     let syntax = Syntax::new(crates, item);

@@ -58,7 +58,7 @@ impl System {
         Err(KitError::Protocol(format!("not all servers accepted the claims: {replies:?}")))
     }
 
-    fn reload(&mut self, index: usize) -> Result<()> {
+    pub(crate) fn reload(&mut self, index: usize) -> Result<()> {
         let server = self.plan.servers[index].name.clone();
         let before = self.config_load_time(&server)?;
         self.write_config(index)?;

@@ -16,6 +16,16 @@ pub(crate) struct Ports {
     pub(crate) route: u16,
     pub(crate) gateway: u16,
     pub(crate) leaf: u16,
+    /// The ports of its proxies, if other servers reach it through them.
+    pub(crate) advertised: Option<LinkPorts>,
+}
+
+/// The ports that other servers connect to.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct LinkPorts {
+    pub(crate) route: u16,
+    pub(crate) gateway: u16,
+    pub(crate) leaf: u16,
 }
 
 impl Ports {
@@ -26,7 +36,13 @@ impl Ports {
             route: free_port()?,
             gateway: free_port()?,
             leaf: free_port()?,
+            advertised: None,
         })
+    }
+
+    fn dialed(self) -> LinkPorts {
+        let Ports { route, gateway, leaf, .. } = self;
+        self.advertised.unwrap_or(LinkPorts { route, gateway, leaf })
     }
 }
 
@@ -57,7 +73,7 @@ pub(crate) fn render(all: &Neighbours<'_>, index: usize) -> String {
     if let Some(cluster) = &server.cluster {
         route_block(&mut text, all, index, cluster);
         gateway_block(&mut text, all, ports, cluster);
-        line(&mut text, &format!("leafnodes {{ listen: \"127.0.0.1:{}\" }}", ports.leaf));
+        line(&mut text, &format!("leafnodes {{ {} }}", listen(ports.leaf, ports.dialed().leaf)));
     }
     if let Some(hub) = &server.hub {
         leaf_block(&mut text, all, hub);
@@ -69,6 +85,12 @@ pub(crate) fn render(all: &Neighbours<'_>, index: usize) -> String {
     line(&mut text, &all.plan.extra);
     line(&mut text, &server.settings);
     text
+}
+
+/// A server must advertise its proxy, or its peers would discover the direct port and use that.
+fn listen(port: u16, dialed: u16) -> String {
+    let listen = format!("listen: \"127.0.0.1:{port}\"");
+    if dialed == port { listen } else { format!("{listen}, advertise: \"127.0.0.1:{dialed}\"") }
 }
 
 fn jetstream_block(text: &mut String, server: &ServerPlan) {
@@ -92,11 +114,11 @@ fn route_block(text: &mut String, all: &Neighbours<'_>, index: usize, cluster: &
     let lists_itself = all.plan.servers.iter().any(|server| server.late);
     let routes: Vec<String> = (0..all.plan.servers.len())
         .filter(|&other| (other != index || lists_itself) && joined(&all.plan.servers[other]))
-        .map(|other| format!("\"nats-route://127.0.0.1:{}\"", all.ports[other].route))
+        .map(|other| format!("\"nats-route://127.0.0.1:{}\"", all.ports[other].dialed().route))
         .collect();
     line(text, "cluster {");
     line(text, &format!("  name: {}", quoted(cluster)));
-    line(text, &format!("  listen: \"127.0.0.1:{}\"", all.ports[index].route));
+    line(text, &format!("  {}", listen(all.ports[index].route, all.ports[index].dialed().route)));
     line(text, &format!("  routes: [{}]", routes.join(", ")));
     line(text, "}");
 }
@@ -108,11 +130,11 @@ fn gateway_block(text: &mut String, all: &Neighbours<'_>, ports: Ports, cluster:
     }
     line(text, "gateway {");
     line(text, &format!("  name: {}", quoted(cluster)));
-    line(text, &format!("  listen: \"127.0.0.1:{}\"", ports.gateway));
+    line(text, &format!("  {}", listen(ports.gateway, ports.dialed().gateway)));
     line(text, "  gateways: [");
     for name in clusters {
         let urls: Vec<String> = members(all, name)
-            .map(|other| format!("\"nats://127.0.0.1:{}\"", all.ports[other].gateway))
+            .map(|other| format!("\"nats://127.0.0.1:{}\"", all.ports[other].dialed().gateway))
             .collect();
         line(text, &format!("    {{ name: {}, urls: [{}] }}", quoted(name), urls.join(", ")));
     }
@@ -123,7 +145,7 @@ fn leaf_block(text: &mut String, all: &Neighbours<'_>, hub: &Hub) {
     line(text, "leafnodes {\n  remotes: [");
     for account in &hub.accounts {
         let urls: Vec<String> = members(all, &hub.cluster)
-            .map(|other| leaf_url(all.plan, account, all.ports[other].leaf))
+            .map(|other| leaf_url(all.plan, account, all.ports[other].dialed().leaf))
             .collect();
         let account = quoted(account);
         line(text, &format!("    {{ account: {account}, urls: [{}] }}", urls.join(", ")));

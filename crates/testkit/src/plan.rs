@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::claims::{Activation, Claims, Export, Import};
+use crate::links::Wiring;
 use crate::validity::Validity;
 
 /// A user of an account.
@@ -151,6 +152,8 @@ pub(crate) struct ServerPlan {
     pub(crate) domain: Option<String>,
     /// Configuration lines that only this server has.
     pub(crate) settings: String,
+    /// The size in MiB of a volume of its own for JetStream.
+    pub(crate) volume: Option<u32>,
 }
 
 impl ServerPlan {
@@ -165,6 +168,7 @@ impl ServerPlan {
             late: false,
             domain: None,
             settings: String::new(),
+            volume: None,
         }
     }
 }
@@ -178,6 +182,7 @@ pub(crate) struct SystemPlan {
     pub(crate) jetstream: bool,
     /// Accounts and users are JWTs instead of lines of the file.
     pub(crate) operator_mode: bool,
+    pub(crate) wiring: Wiring,
     pub(crate) extra: String,
 }
 
@@ -210,6 +215,7 @@ impl Default for SystemBuilder {
             system_account: true,
             jetstream: false,
             operator_mode: false,
+            wiring: Wiring::Direct,
             extra,
         };
         SystemBuilder { plan }

@@ -4,7 +4,7 @@
 use std::io::{Read, Write};
 use std::net::{Ipv4Addr, Shutdown, TcpStream};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -26,7 +26,19 @@ pub struct Speed {
     pub bytes_per_s: Option<u32>,
 }
 
-/// A port that leads to the client port of a server. Dropping it closes every connection.
+/// A network fault on connections that are open or will be opened.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Impairment {
+    /// Nothing arrives, not even the end of the connection.
+    Cut,
+    /// Additional latency in each direction.
+    Delay(Duration),
+}
+
+/// The first bytes from the side that opened a connection. On a route, they contain its server id.
+type Greeting = Arc<OnceLock<String>>;
+
+/// A port that leads to a port of a server. Dropping it closes every connection.
 #[derive(Debug)]
 pub struct Proxy {
     port: u16,
@@ -48,6 +60,9 @@ struct State {
     /// Whether a request is held.
     held: bool,
     over: bool,
+    impairment: Option<Impairment>,
+    /// The impairment applies to connections whose greeting contains this.
+    impaired: String,
     streams: Vec<TcpStream>,
 }
 
@@ -59,7 +74,11 @@ impl Proxy {
 
     /// A link to a server with this speed.
     pub fn slow(system: &System, server: &str, speed: Speed) -> Result<Proxy> {
-        let server = system.ports[system.index(server)?].client;
+        Proxy::to_port(system.ports[system.index(server)?].client, speed)
+    }
+
+    /// A link to any port of a server.
+    pub(crate) fn to_port(server: u16, speed: Speed) -> Result<Proxy> {
         let listener = crate::ports::free_listener()?;
         let port = listener.local_addr().map_err(io("binding a proxy"))?.port();
         let state = Mutex::default();
@@ -119,6 +138,14 @@ impl Proxy {
         Ok(())
     }
 
+    /// Impairs or repairs the connections from the server with this id, or all if it is empty.
+    pub(crate) fn impair(&self, from: &str, impairment: Option<Impairment>) {
+        let mut state = self.shared.lock();
+        state.impairment = impairment;
+        from.clone_into(&mut state.impaired);
+        self.shared.changed.notify_all();
+    }
+
     /// Lets the request pass.
     pub fn release(&self) {
         let mut state = self.shared.lock();
@@ -142,6 +169,21 @@ impl Drop for Proxy {
 impl Shared {
     fn lock(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Waits while a connection is cut, and returns its additional latency.
+    fn wait_passable(&self, greeting: &Greeting) -> Duration {
+        let mut state = self.lock();
+        while let Some(impairment) = state.impairment
+            && !state.over
+            && greeting.get().is_none_or(|text| text.contains(&state.impaired))
+        {
+            if let Impairment::Delay(latency) = impairment {
+                return latency;
+            }
+            state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
+        }
+        Duration::ZERO
     }
 
     /// Passes on what a client sent, and returns how much. Waits while a request is held.
@@ -177,22 +219,36 @@ fn join(shared: &Arc<Shared>, client: TcpStream) -> std::io::Result<()> {
         let kept = stream.try_clone()?;
         shared.lock().streams.push(kept);
     }
-    pump(shared, client.try_clone()?, server.try_clone()?, true);
-    pump(shared, server, client, false);
+    let greeting = Greeting::default();
+    pump(shared, Arc::clone(&greeting), client.try_clone()?, server.try_clone()?, true);
+    pump(shared, greeting, server, client, false);
     Ok(())
 }
 
 /// Copies bytes in one direction until one side closes, and then closes both.
-fn pump(shared: &Arc<Shared>, mut from: TcpStream, to: TcpStream, requests: bool) {
+fn pump(
+    shared: &Arc<Shared>,
+    greeting: Greeting,
+    mut from: TcpStream,
+    to: TcpStream,
+    requests: bool,
+) {
     let (queue, pieces) = sync_channel(QUEUE);
     let speed = shared.speed;
-    thread::spawn(move || deliver(&pieces, to, speed));
+    let (link, dialer) = (Arc::clone(shared), Arc::clone(&greeting));
+    thread::spawn(move || deliver(&pieces, to, &link, &dialer));
     let shared = Arc::clone(shared);
     thread::spawn(move || {
         let mut piece = [0; PIECE];
         let mut pending = Vec::new();
         while let Ok(length @ 1..) = from.read(&mut piece) {
             pending.extend_from_slice(&piece[..length]);
+            if requests && greeting.get().is_none() {
+                // Under the lock, so that the other direction cannot miss the notification.
+                let _state = shared.lock();
+                greeting.get_or_init(|| String::from_utf8_lossy(&pending).into_owned());
+                shared.changed.notify_all();
+            }
             let mut pass = |bytes: &[u8]| send(&queue, bytes, speed.latency);
             let passed = if requests {
                 shared.pass(&pending, &mut pass)
@@ -211,10 +267,16 @@ fn send(queue: &SyncSender<(Instant, Vec<u8>)>, bytes: &[u8], latency: Duration)
     let _ = queue.send((Instant::now() + latency, bytes.to_vec()));
 }
 
-fn deliver(pieces: &Receiver<(Instant, Vec<u8>)>, mut to: TcpStream, speed: Speed) {
+fn deliver(
+    pieces: &Receiver<(Instant, Vec<u8>)>,
+    mut to: TcpStream,
+    shared: &Shared,
+    greeting: &Greeting,
+) {
     while let Ok((due, bytes)) = pieces.recv() {
+        let due = due + shared.wait_passable(greeting);
         thread::sleep(due.saturating_duration_since(Instant::now()));
-        if let Some(rate) = speed.bytes_per_s {
+        if let Some(rate) = shared.speed.bytes_per_s {
             let length = u32::try_from(bytes.len()).unwrap_or(u32::MAX);
             thread::sleep(Duration::from_secs(1) * length / rate.max(1));
         }
@@ -222,6 +284,7 @@ fn deliver(pieces: &Receiver<(Instant, Vec<u8>)>, mut to: TcpStream, speed: Spee
             break;
         }
     }
+    shared.wait_passable(greeting);
     close(&to);
 }
 

@@ -1,9 +1,8 @@
 //! A running system: real servers on loopback that tests can stop, kill, hang and replace.
 
 use std::fs::{self, File};
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::time::Duration;
 
 use rustix::process::Signal;
@@ -14,11 +13,12 @@ use crate::client::{Client, Login};
 use crate::config::{Neighbours, Ports, render};
 use crate::error::{KitError, Result, io, io_at};
 use crate::http;
+use crate::links::Proxies;
 use crate::operator::{Creds, Operator};
 use crate::plan::{ServerPlan, SystemBuilder, SystemPlan, User};
 use crate::process::{Process, tail_of_file};
-use crate::servers::server_binary;
 use crate::validity::Validity;
+use crate::volume::server_command;
 
 /// How long a server may take to start or to stop on a busy machine.
 pub const PATIENCE: Duration = Duration::from_mins(1);
@@ -41,6 +41,7 @@ pub(crate) struct Server {
     pub(crate) folder: PathBuf,
     pub(crate) process: Option<Process>,
     pub(crate) state: State,
+    pub(crate) proxies: Option<Proxies>,
 }
 
 /// The servers of one plan, running in a temporary folder. Dropping this kills them all.
@@ -326,8 +327,10 @@ impl System {
     fn prepare(&mut self, index: usize) -> Result<()> {
         let folder = self.folder.path().join(index.to_string());
         fs::create_dir(&folder).map_err(io_at("cannot create", &folder))?;
-        self.ports.push(Ports::free()?);
-        self.servers.push(Server { folder, process: None, state: State::Down });
+        let mut ports = Ports::free()?;
+        let proxies = self.plan.wiring.install(&mut ports)?;
+        self.ports.push(ports);
+        self.servers.push(Server { folder, process: None, state: State::Down, proxies });
         Ok(())
     }
 
@@ -339,7 +342,7 @@ impl System {
         fs::write(&path, text).map_err(io_at("cannot write", &path))
     }
 
-    fn launch(&mut self, index: usize) -> Result<()> {
+    pub(crate) fn launch(&mut self, index: usize) -> Result<()> {
         if self.servers[index].process.is_some() {
             let name = &self.plan.servers[index].name;
             return Err(KitError::Plan(format!("the server {name} already runs")));
@@ -353,9 +356,9 @@ impl System {
             .append(true)
             .open(&path)
             .map_err(io_at("cannot write", &path))?;
-        let mut command = Command::new(server_binary(&plan.version)?);
+        let mut command = server_command(plan)?;
         // Its own folder and a bare name, so that no path of this machine appears in a reply.
-        command.arg0("nats-server").args(["-c", "server.conf"]).current_dir(&server.folder);
+        command.args(["-c", "server.conf"]).current_dir(&server.folder);
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
         server.process = Some(Process::spawn(&plan.name, &mut command)?);
         server.state = State::Running;

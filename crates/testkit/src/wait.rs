@@ -33,3 +33,13 @@ pub fn wait_until<T>(
         pause = (pause * 2).min(SLOWEST);
     }
 }
+
+/// Lets time pass, unless this process is interrupted.
+pub(crate) fn pause(time: Duration) -> Result<()> {
+    let end = Instant::now() + time;
+    while let Some(left) = end.checked_duration_since(Instant::now()) {
+        interrupt::check()?;
+        std::thread::sleep(left.min(SLOWEST));
+    }
+    Ok(())
+}

@@ -6,6 +6,7 @@ mod cause_page;
 mod demo;
 mod dist;
 mod docs;
+mod drill;
 mod load;
 mod log_page;
 mod mutants;
@@ -58,6 +59,7 @@ enum Task {
     Mutants(mutants::Mutants),
     Bench(bench::Bench),
     Alarms(alarms::Alarms),
+    Drill(drill::Drill),
 }
 
 fn main() -> ExitCode {
@@ -76,6 +78,7 @@ fn main() -> ExitCode {
         Task::Picture(task) => task.run(),
         Task::Mutants(task) => task.run(),
         Task::Bench(task) => task.run(),
+        Task::Drill(task) => task.run(),
         Task::Alarms(task) => task.run(),
     };
     match outcome {

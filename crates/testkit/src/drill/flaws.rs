@@ -10,6 +10,8 @@ use super::stage::Stage;
 use super::truth::{Fault, Subject};
 use super::workload::{add_stream, subject, worker};
 use crate::error::Result;
+use crate::system::PATIENCE;
+use crate::wait::wait_until;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Flaw {
@@ -37,7 +39,9 @@ fn abandoned_consumer(stage: &Stage) -> Result<Fault> {
     let (stream, name) = (stage.plan.streams[WORKERS + 2], "old-indexer");
     let mut admin = stage.admin("APP")?;
     admin.add_consumer(stream, &json!({ "durable_name": name, "ack_policy": "explicit" }))?;
-    for message in admin.pull(stream, name, 1)? {
+    // A new consumer may not answer its first pull.
+    let pull = || admin.pull(stream, name, 1).map_err(|error| error.to_string());
+    for message in wait_until("the consumer delivers", PATIENCE, pull)? {
         admin.acknowledge(&message)?;
     }
     admin.flood(&subject(stream), "unread", 2000)?;

@@ -118,6 +118,15 @@ impl Case {
         // A program may declare the check for the process after it has found the case.
         let check = self.check.or_else(|| registry::find(&self.code).ok());
         let check = check.ok_or_else(|| format!("there is no check {}", self.code))?;
+        self.run_with(check)
+    }
+
+    /// Runs the case with another implementation of its check.
+    ///
+    /// # Errors
+    /// As for [`Self::run`].
+    #[doc(hidden)]
+    pub fn run_with(&self, check: &'static Check) -> Result<Ran, String> {
         let script = self.script()?;
         catch_unwind(AssertUnwindSafe(|| self.judge(check, &script))).map_err(|why| text_of(&*why))
     }

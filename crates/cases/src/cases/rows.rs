@@ -2,7 +2,6 @@
 
 use nats_hindsight_model::rows::tables::{columns, name_of};
 use nats_hindsight_model::rows::{Declared, TableKind};
-use nats_hindsight_snapshot::Endpoint;
 use serde_json::{Map, Value};
 
 use super::Edit;
@@ -42,17 +41,22 @@ pub fn set_column(
                 count += 1;
             }
         }
-        // STATSZ repeats some of what VARZ has.
-        let pointer = format!("/{}", column.path.replace('.', "/"));
-        if reply.line.endpoint == Endpoint::STATSZ
-            && column.table == TableKind::Servers
-            && is_meant
-            && reply.body["statsz"].pointer(&pointer).is_some()
-        {
-            set(&mut reply.body["statsz"], column.path, to);
+        if column.table == TableKind::Servers && is_meant {
+            repeat_in_statsz(&mut reply.body, column.path, to);
         }
     }
     count
+}
+
+/// Applies a change of VARZ to a STATSZ reply, if servers report that field in both.
+fn repeat_in_statsz(body: &mut Value, path: &str, to: Option<&Value>) {
+    let Some(statsz) = body.get_mut("statsz") else { return };
+    // Servers omit these unless they are configured.
+    let settings = ["gomemlimit", "jetstream.config.", "jetstream.limits."];
+    let is_added = to.is_some() && settings.iter().any(|setting| path.starts_with(setting));
+    if is_added || statsz.pointer(&format!("/{}", path.replace('.', "/"))).is_some() {
+        set(statsz, path, to);
+    }
 }
 
 /// A column by its name, such as `streams.max_msgs`.

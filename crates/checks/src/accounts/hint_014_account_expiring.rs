@@ -19,7 +19,7 @@ use crate::kit::{
     ToldRow, URGENT_WITHIN, scan, urgency, valid_until,
 };
 use crate::report::{Severity, rfc3339};
-use crate::verdict::{Claim, Command, Fact, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Fact, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_014",
@@ -60,7 +60,15 @@ impl RowCheck for AccountExpiring {
             soon.extend(urgency(left_ms, at).map(|severity| (left_ms, severity, end, fact)));
         }
         soon.order_by(|one, other| one.2.cmp(&other.2));
-        let Some((left_ms, severity, first, _)) = soon.first() else { return Ok(Outcome::Ok) };
+        let Some((left_ms, severity, first, _)) = soon.first() else {
+            // Only VARZ shows when the operator expires.
+            let lacks_operator = account.context().is_system && account.context().varz.is_empty();
+            return if lacks_operator {
+                Err(Reason::SettingsUnseen.into())
+            } else {
+                Ok(Outcome::Ok)
+            };
+        };
         let rows = soon.iter().map(|(.., end, _)| {
             json!({ "what": end.what, "name": end.name, "expires": rfc3339(end.at) })
         });

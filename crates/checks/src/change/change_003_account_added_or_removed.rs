@@ -131,7 +131,10 @@ impl Follow for AccountAddedOrRemoved {
             out.finding(account(&id), draft("removed", Severity::Info, &[], old.listed));
             state.removed.insert(id);
         }
-        state.known = Some(known);
+        // Without a header a server may be missing unnoticed, and its accounts would seem new later.
+        if !(is_first && out.context.header_lost) {
+            state.known = Some(known);
+        }
     }
 }
 

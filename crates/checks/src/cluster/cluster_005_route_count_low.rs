@@ -5,7 +5,7 @@
 
 mod pools;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use nats_hindsight_model::View;
@@ -18,7 +18,7 @@ use nats_hindsight_snapshot::Endpoint;
 use serde_json::json;
 use smol_str::SmolStr;
 
-use self::pools::Pool;
+use self::pools::{Pool, Pools};
 use crate::check::{Check, Follow, Scan};
 use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, Outcome, Pair, YOUNG, all_answered, judge_clusters};
@@ -47,23 +47,26 @@ pub(super) static CHECK: Check = Check {
 struct RouteCountLow;
 
 impl Follow for RouteCountLow {
-    type Facts = (Arc<TrackedCensus>, BTreeMap<Pair, Pool>);
-    /// The clusters so far, and the pairs with incomplete pools in the epoch before.
-    type State = (ClusterTracker, BTreeMap<Pair, Pool>);
+    type Facts = (Arc<TrackedCensus>, Pools);
+    /// The clusters so far, and the pools in the epoch before.
+    type State = (ClusterTracker, Pools);
     const COLUMNS: &'static [&'static Declared] =
         &[server::POOL_SIZE.declared(), route::REMOTE_ID.declared(), route::ACCOUNT.declared()];
 
     fn observe(view: &View<'_>) -> Self::Facts {
-        (view.census(), pools::incomplete(view))
+        (view.census(), Pools::of(view))
     }
 
     fn judge((tracker, before): &mut Self::State, facts: &Self::Facts, out: &mut Judging<'_>) {
-        let (census, short) = facts;
+        let (census, pools) = facts;
         // Routes form one after the other, so a single epoch proves nothing.
-        let lasting = short.iter().filter(|(pair, _)| before.contains_key(*pair));
+        let lasting = pools.short.iter().filter(|(pair, _)| before.short.contains_key(*pair));
         let lasting: Vec<(&Pair, &Pool)> = lasting.collect();
-        judge_clusters(tracker, census, out, |one, at| judge(one, census, &lasting, at));
-        before.clone_from(short);
+        judge_clusters(tracker, census, out, |one, at| match judge(one, census, &lasting, at)? {
+            Outcome::Ok => pools.ok_if_proven(&one.answered, before),
+            other => Ok(other),
+        });
+        before.clone_from(pools);
     }
 }
 

@@ -20,7 +20,7 @@ use crate::internal::{Relation, Trouble};
 use crate::kit::YOUNG;
 use crate::logged;
 use crate::report::{Severity, Subject};
-use crate::subjects::{server as seat, unheard as why_unheard};
+use crate::subjects::{server as seat, silent_servers, unheard as why_unheard};
 use crate::verdict::{Citation, Claim, Command, FindingDraft, Judging, Phrase, Reason, Verb};
 use crate::words;
 
@@ -57,11 +57,19 @@ struct Links {
 /// Expected servers that answered nothing, by cluster.
 type Unheard = BTreeMap<SmolStr, Vec<SmolStr>>;
 
+/// What is taken from one epoch.
+struct Facts {
+    links: Vec<Links>,
+    unheard: Unheard,
+    /// Servers that still belong to their cluster and answered nothing.
+    silent: BTreeSet<Subject>,
+}
+
 /// The clusters that each cluster has reached.
 type Known = BTreeMap<SmolStr, BTreeSet<SmolStr>>;
 
 impl Follow for GatewayDisconnection {
-    type Facts = (Vec<Links>, Unheard);
+    type Facts = Facts;
     type State = Known;
     const COLUMNS: &'static [&'static Declared] = &[
         server::GATEWAYS.declared(),
@@ -101,21 +109,21 @@ impl Follow for GatewayDisconnection {
                 unheard.entry(cluster.clone()).or_default().push(server.name.clone());
             }
         }
-        (links.collect(), unheard)
+        Facts { links: links.collect(), unheard, silent: silent_servers(view, &census) }
     }
 
-    fn judge(known: &mut Known, (facts, unheard): &Self::Facts, out: &mut Judging<'_>) {
-        for links in facts {
+    fn judge(known: &mut Known, facts: &Facts, out: &mut Judging<'_>) {
+        for links in &facts.links {
             let reached = links.outbound.iter().flat_map(|names| names.iter());
             let all = links.configured.iter().chain(reached).filter(|name| **name != links.cluster);
             known.entry(links.cluster.clone()).or_default().extend(all.cloned());
         }
         for (cluster, remotes) in known.iter() {
             let members: Vec<&Links> =
-                facts.iter().filter(|links| links.cluster == *cluster).collect();
+                facts.links.iter().filter(|links| links.cluster == *cluster).collect();
             for remote in remotes {
-                let behind = unheard.get(remote).map_or(&[][..], Vec::as_slice);
-                judge(cluster, (remote, behind), &members, out);
+                let behind = facts.unheard.get(remote).map_or(&[][..], Vec::as_slice);
+                judge(cluster, (remote, behind), &members, &facts.silent, out);
             }
         }
     }
@@ -131,6 +139,7 @@ fn judge(
     cluster: &SmolStr,
     (remote, behind): (&SmolStr, &[SmolStr]),
     members: &[&Links],
+    silent: &BTreeSet<Subject>,
     out: &mut Judging<'_>,
 ) {
     let subject = Subject::Gateway { cluster: cluster.clone(), remote: remote.clone() };
@@ -142,9 +151,14 @@ fn judge(
             .finding(subject, draft((remote.as_str(), behind), &without, members.len(), out));
     }
     let hidden = members.iter().filter(|links| links.outbound.is_err());
-    let hidden: Vec<Subject> = hidden.map(|links| seat(&links.cluster, &links.server)).collect();
+    let mut hidden: Vec<Subject> =
+        hidden.map(|links| seat(&links.cluster, &links.server)).collect();
+    if !members.is_empty() {
+        let is_member = |server: &&Subject| server.named("cluster") == Some(cluster.as_str());
+        hidden.extend(silent.iter().filter(is_member).cloned());
+    }
     match members.iter().find_map(|links| links.outbound.as_ref().err()) {
-        None if !members.is_empty() => out.ok(subject, []),
+        None if !members.is_empty() && hidden.is_empty() => out.ok(subject, []),
         Some(Reason::NotAsked) => out.unknown(subject, Reason::NotAsked, Vec::new()),
         _ => out.unknown(subject, Reason::ServerSilent, hidden),
     }

@@ -71,6 +71,8 @@ struct Past {
     windows: BTreeMap<Cause, Window>,
     /// The ids of expired connections whose clients still had time to reconnect.
     awaited: BTreeSet<u64>,
+    /// Whether a list of open connections was missing in which such a client had to be looked up.
+    is_renewal_unseen: bool,
 }
 
 /// Why connections ended.
@@ -123,14 +125,18 @@ impl RowCheck for ConnectionStopped {
             return Err(Reason::ConnectionsIncomplete.into());
         }
         let now = page.get(closed_page::NOW)?;
+        let was_missed = past.now.is_none() && at.context.previous.is_some();
         let since = past.now.replace(now).unwrap_or_else(|| first_look(now, at));
         let is_cut = is_full && stops.iter().min().is_some_and(|oldest| *oldest > since);
+        // What ended during the missed epochs is not counted, and might have been enough.
+        let is_short = was_missed && closed.iter().any(|one| ending_of(one).is_some());
         let groups = past.group(server, closed, since..now)?;
         let all: usize = groups.values().map(|group| group.new.len()).sum();
         at.measure(server.subject(), Reading::count("rejected or lost connections", all as u64));
         match bad(&past.found(groups, now, at)?, is_cut, server.subject()) {
             Some(bad) => bad.into(),
-            None if is_cut => Err(Reason::ConnectionsIncomplete.into()),
+            None if is_cut || past.is_renewal_unseen => Err(Reason::ConnectionsIncomplete.into()),
+            None if is_short => Err(Reason::HistoryShort.into()),
             None => Ok(Outcome::Ok),
         }
     }
@@ -185,6 +191,7 @@ impl Past {
     ) -> Result<BTreeMap<Cause, Group<'a>>, Hidden> {
         let (probes, logins) = (Probes::among(&closed), LazyCell::new(|| Logins::around(server)));
         let (awaited, mut groups) = (std::mem::take(&mut self.awaited), BTreeMap::new());
+        self.is_renewal_unseen = false;
         for one in closed {
             let reason = one.get(closed::REASON)?;
             let Some(ending) = ending_of(&one) else { continue };
@@ -197,6 +204,7 @@ impl Past {
                 if renewal == Renewal::Awaited {
                     self.awaited.insert(id);
                 }
+                self.is_renewal_unseen |= renewal == Renewal::Unseen && !is_new;
                 match renewal {
                     Renewal::Failed => None,
                     Renewal::Reconnected => Some(Harmless::Reconnected),

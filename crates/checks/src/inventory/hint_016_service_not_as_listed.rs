@@ -6,6 +6,7 @@ use nats_hindsight_model::View;
 use nats_hindsight_model::roster::{Instance, Service};
 use nats_hindsight_model::services::{Presence, ServiceFacts, ServiceTracker};
 use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_snapshot::lines::Status;
 use smol_str::SmolStr;
 
 use super::draft;
@@ -59,8 +60,8 @@ impl Follow for ServiceNotAsListed {
                 judge_listed(&view, &listed[at], out);
             } else if view.is_there() {
                 out.finding(view.subject(), unlisted());
-            } else if !view.judge_absent(out) {
-                out.not_applicable(view.subject());
+            } else {
+                view.judge_absent(out);
             }
         }
         let unseen = listed.iter().enumerate().filter(|(at, _)| !found.contains(at));
@@ -114,9 +115,12 @@ fn judge_unseen(wanted: &ListedService, facts: &ServiceFacts, out: &mut Judging<
         .servers
         .iter()
         .all(|server| facts.census.servers.contains_key(&server.id));
+    let was_delivered = |id: &SmolStr| {
+        matches!(roster.accounts.get(id), Some(Status::Ok | Status::Partial | Status::NoResponders))
+    };
     match account {
         None => out.unknown(subject, Reason::NotAsked, Vec::new()),
-        Some(id) if roster.requests_lost.contains(id) || !all_answered => {
+        Some(id) if !was_delivered(id) || !all_answered => {
             out.unknown(subject, Reason::ZeroUnproven, Vec::new());
         }
         Some(_) => out.finding(subject.clone(), too_few(subject, 0, wanted.instances)),

@@ -72,13 +72,16 @@ impl Follow for StreamsVanished {
     }
 
     fn judge(memory: &mut Memory, servers: &Servers, out: &mut Judging<'_>) {
-        follow_into_clusters(memory, servers, out);
+        let former_seats = follow_into_clusters(memory, servers);
         let looked = servers.iter().map(|(seat, now)| {
             let now = now.as_ref().map_err(Hidden::clone)?.as_ref();
             now.map(|now| look(seat, now, (memory, servers), out)).transpose()
         });
         let looked: Vec<Result<Option<Known>, Hidden>> = looked.collect();
         for (seat, looked) in servers.keys().zip(looked) {
+            if former_seats.contains(seat) {
+                continue;
+            }
             let judged = looked.and_then(|known| {
                 let Some(known) = known else { return Ok(Outcome::NotApplicable) };
                 let judged = finding(seat, &known).map_or(Ok(Outcome::Ok), Into::into);
@@ -88,11 +91,15 @@ impl Follow for StreamsVanished {
             });
             report(Arc::clone(seat), judged, out);
         }
+        for seat in former_seats {
+            out.ended(seat, "the server has joined a cluster");
+        }
     }
 }
 
-/// A single server that joins a cluster gets another seat, and keeps its store.
-fn follow_into_clusters(memory: &mut Memory, servers: &Servers, out: &mut Judging<'_>) {
+/// A single server that joins a cluster gets another seat, and keeps its store. Returns the former seats.
+fn follow_into_clusters(memory: &mut Memory, servers: &Servers) -> Vec<Subject> {
+    let mut former = Vec::new();
     for seat in servers.keys() {
         let alone = subjects::server(seat.short_name(), seat.short_name());
         let is_gone = servers.get(&alone).is_none_or(Result::is_err);
@@ -101,9 +108,10 @@ fn follow_into_clusters(memory: &mut Memory, servers: &Servers, out: &mut Judgin
             && let Some(known) = memory.remove(&alone)
         {
             memory.insert(Arc::clone(seat), known);
-            out.ended(alone, "the server has joined a cluster");
+            former.push(alone);
         }
     }
+    former
 }
 
 /// What is known of a server after this epoch. It fails if a silent server may have a stream that this one lacks.

@@ -72,16 +72,23 @@ impl RowCheck for ConsumersPileUp {
             rises: 0,
             connections: stream.attendance().connections,
             grew: now,
+            seen: now,
+            has_gap: false,
         });
         if count > growth.last {
             growth =
                 Growth { last: count, rises: growth.rises.saturating_add(1), grew: now, ..growth };
         }
+        growth.has_gap |= past.map(|before| before.seen) != at.context.previous;
+        growth.seen = now;
         *past = Some(growth);
         if count < least {
             return Ok(Outcome::Ok);
         }
         if growth.rises < 2 || count / 2 < growth.from {
+            if growth.has_gap && growth.rises > 0 {
+                return Err(Reason::HistoryShort.into());
+            }
             return if is_first { Err(Reason::FirstEpoch.into()) } else { Ok(Outcome::Ok) };
         }
         finding(growth, count, stream.attendance().connections).into()
@@ -114,4 +121,8 @@ struct Growth {
     /// The client connections of the system when it began.
     connections: u64,
     grew: Timestamp,
+    /// The last epoch with a count.
+    seen: Timestamp,
+    /// Whether an epoch without a count may hide a part of it.
+    has_gap: bool,
 }

@@ -17,12 +17,14 @@ const CLOCK_TOLERANCE_MS: i64 = 500;
 pub(super) fn judge(copy: &Seen<'_, Stream>, before: &mut Known) -> Judged {
     let row = copy.row()?;
     let (last, mut is_judged, mut ahead) = (row.get(stream::LAST_SEQ)?, false, None);
+    let mut lacks_origin = false;
     for one in sources(&row)? {
         let takes_part = !one.get(source::FILTER)?.is_empty()
             || one.get(source::TRANSFORMS).is_ok()
             || one.get(source::EXTERNAL).is_ok();
         let Some(origin) = copy.sibling(None, &one.get(source::NAME)?).filter(|_| !takes_part)
         else {
+            lacks_origin |= !takes_part && !copy.all_told();
             continue;
         };
         // A duplicate window drops the messages whose ids came from another source before.
@@ -53,7 +55,9 @@ pub(super) fn judge(copy: &Seen<'_, Stream>, before: &mut Known) -> Judged {
         };
     }
     let earlier = before.replace((last, ahead.is_some().into()));
-    let Some((origin, one)) = ahead else { return Ok(Outcome::Ok) };
+    let Some((origin, one)) = ahead else {
+        return if lacks_origin { Err(Reason::ServerSilent.into()) } else { Ok(Outcome::Ok) };
+    };
     if earlier != Some((last, 1)) {
         return Err(Reason::HistoryShort.into());
     }

@@ -177,6 +177,11 @@ impl Attendance {
         self.clusters.get(server).or_else(only)
     }
 
+    /// Whether the known servers are in more than one cluster.
+    pub(crate) fn has_several_clusters(&self) -> bool {
+        self.clusters.values().min() != self.clusters.values().max()
+    }
+
     /// The version of a server that answered.
     pub(crate) fn version(&self, server: &str) -> Option<&SmolStr> {
         self.answered.get(server)?.version.as_ref()

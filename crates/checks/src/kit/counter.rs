@@ -29,6 +29,8 @@ pub(crate) struct TroubleCounter {
     /// The last epoch that had it.
     seen: Option<Timestamp>,
     window: Window,
+    /// The first epoch that had it, if that was not the first of the recording and it was above zero.
+    found_running: Option<Timestamp>,
 }
 
 /// How often something happened that should not.
@@ -66,10 +68,20 @@ impl TroubleCounter {
         at: &Judging<'_>,
     ) -> Result<Option<Trouble>, Hidden> {
         let (least, now) = (frequency.least.max(1), at.context.time);
+        if self.seen.is_none() && at.context.previous.is_some() && count > 0 {
+            self.found_running = Some(now);
+        }
         let before = self.seen.replace(now).unwrap_or(now);
         match self.counter.growth(count, process_start) {
             Ok(new) => {
                 let excess = self.window.look(Events::between(before, now, new), frequency);
+                // What it had counted by then may belong to the same window.
+                let is_recent = |then| millis_between(then, now) < frequency.window_ms;
+                let may_be_enough =
+                    new > 0 && count >= least && self.found_running.is_some_and(is_recent);
+                if excess.is_none() && may_be_enough {
+                    return Err(Reason::HistoryShort.into());
+                }
                 Ok(excess.map(|it| Trouble {
                     count: it.events.count,
                     total: it.total,

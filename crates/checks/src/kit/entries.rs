@@ -179,6 +179,11 @@ impl<T: Entity> Entries<T> {
         !self.incomplete
     }
 
+    /// The servers that did not report their rows, if there are any.
+    pub(crate) fn missing_servers(&self) -> Option<Hidden> {
+        Hidden::of_servers(self.silent.iter().map(|(server, why)| (Subject::clone(server), *why)))
+    }
+
     /// How many subjects there are.
     pub(super) fn len(&self) -> usize {
         self.all.len()

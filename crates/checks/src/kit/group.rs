@@ -65,6 +65,8 @@ pub(crate) struct Group {
     pub(crate) silent: Vec<Silent>,
     /// Whether every member has a time of last contact.
     pub(super) has_contact: bool,
+    /// Whether a silent member is offline or has a time of last contact, and not only an `active` of 0.
+    pub(super) is_silence_certain: bool,
     /// Evidence for the silent members.
     pub(crate) facts: Vec<Fact>,
 }
@@ -91,6 +93,7 @@ impl Group {
         // only if this leader had no contact before either.
         let is_overdue = leads_ms >= after_ms && !had_contact;
         let mut has_contact = true;
+        let mut is_silence_certain = false;
         for row in seen.row()?.below::<P>() {
             listed += 1;
             if row.get(P::NAME).is_err() {
@@ -104,6 +107,7 @@ impl Group {
                 heard += 1;
                 continue;
             }
+            is_silence_certain |= member.offline || member.active_ns > 0;
             let columns = [P::CURRENT.declared(), P::OFFLINE.declared(), P::ACTIVE.declared()];
             facts.extend(seen.facts(&row, &columns));
             silent.push(Silent {
@@ -124,6 +128,7 @@ impl Group {
             unshown,
             silent,
             has_contact,
+            is_silence_certain,
             facts,
         })
     }

@@ -14,6 +14,7 @@ use smol_str::SmolStr;
 use super::attendance::Attendance;
 use super::entries::{Entity, Entry, Seen, ToldRow, cite};
 use super::hidden::Hidden;
+use super::{Judged, Outcome};
 use crate::check::{Check, Scan};
 use crate::report::{Severity, Subject};
 use crate::subjects::servers_without;
@@ -76,6 +77,11 @@ pub(crate) struct Cited<V> {
 }
 
 impl Seen<'_, Leaf> {
+    /// The verdict if all known connections are good. A server without a reply may have another one.
+    pub(crate) fn ok_if_all_listed(&self) -> Judged {
+        self.entries.missing_servers().map_or(Ok(Outcome::Ok), Err)
+    }
+
     /// The value in a column of each connection of the leaf node.
     pub(crate) fn of_each<V: Value>(
         &self,

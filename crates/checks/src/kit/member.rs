@@ -21,7 +21,7 @@ pub(crate) static SILENT_AFTER: Threshold = Threshold::seconds(
 pub(crate) struct Member {
     pub(crate) name: SmolStr,
     current: bool,
-    offline: bool,
+    pub(super) offline: bool,
     pub(super) active_ns: u64,
 }
 

@@ -32,6 +32,8 @@ pub(crate) struct Lead {
     members: Vec<SmolStr>,
     /// Whether the leader gave a time of last contact for every member when it last reported.
     had_contact: bool,
+    /// The size of the group then. A member that was added since had no contact.
+    size: u64,
 }
 
 impl Lead {
@@ -55,6 +57,7 @@ impl Lead {
         let leads_ms = self.leads_ms(T::leader(seen)?, at.context.time);
         let group = Group::of::<T, T::Peer>(seen, leads_ms, self.had_contact, at)?;
         self.had_contact = group.has_contact;
+        self.size = group.size;
         Ok(group)
     }
 
@@ -86,7 +89,25 @@ pub(crate) fn silent_member<T: Grouped>(
     lead: &mut Lead,
     at: &Judging<'_>,
 ) -> Judged {
+    let had_contact =
+        lead.had_contact && T::leader(seen).is_ok_and(|(name, _)| name == lead.leader);
+    let size_before = lead.size;
+    let was_missed = lead.since.is_none() && at.context.previous.is_some();
     let group = lead.group(seen, at).map_err(|hidden| hidden.suspecting(not_current(seen)))?;
+    // A reply that is missing, now or in the epoch before, does not make an `active` of 0 mean "never".
+    let may_be_heard = |member: &Silent| {
+        (had_contact
+            && group.size <= size_before
+            && !seen.attendance().is_gone(&member.name, None, at))
+            || (was_missed && seen.attendance().answered(&member.name))
+    };
+    // Several members do not answer in that same instant.
+    if let [member] = &group.silent[..]
+        && !group.is_silence_certain
+        && may_be_heard(member)
+    {
+        return Err(Reason::HistoryShort.into());
+    }
     if group.size < 2 {
         return Ok(Outcome::NotApplicable);
     }

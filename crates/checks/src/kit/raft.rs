@@ -9,6 +9,7 @@ use nats_hindsight_model::rows::tables::{
     Consumer, RaftAccount, RaftGroup, RaftList, RaftPeer, Stream, raft, raft::group, stream,
 };
 use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_snapshot::lines::Status;
 use smol_str::SmolStr;
 
 use super::account::told;
@@ -70,6 +71,15 @@ impl<'a> Replies<'a> {
                 }
             }
         }
+        // These accounts were requested, even if no server answered.
+        for capture in view.captures() {
+            if capture.endpoint == Endpoint::RAFTZ
+                && capture.status == Status::Timeout
+                && let Some(account) = capture.filter.as_ref().and_then(|it| it.account.as_deref())
+            {
+                all.servers.entry(account).or_default();
+            }
+        }
         all
     }
 
@@ -121,9 +131,15 @@ impl Entity for RaftGroup {
         super::stream::silent(view).into_iter().map(entry).collect()
     }
 
-    /// A meta group is never deleted, so its members did not tell it.
-    fn judge_lost(subject: &Subject, _: &Entries<Self>) -> Option<Judged> {
-        matches!(subject, Subject::MetaGroup { .. }).then(|| Err(Reason::ServerSilent.into()))
+    /// A meta group is never deleted, so its members did not tell it. Another group may be in a reply
+    /// that is missing for its account.
+    fn judge_lost(subject: &Subject, entries: &Entries<Self>) -> Option<Judged> {
+        let Some(account) = subject.named("account_id") else {
+            return Some(Err(Reason::ServerSilent.into()));
+        };
+        let mut others = entries.all.iter().filter(|it| it.context.hidden.is_some());
+        let other = others.find(|it| it.subject.named("account_id") == Some(account))?;
+        other.context.hidden.clone().map(Err)
     }
 
     fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {

@@ -6,7 +6,7 @@ use nats_hindsight_model::rows::tables::link::leaf;
 
 use crate::check::Check;
 use crate::internal::Trouble;
-use crate::kit::{Bad, Judged, ON_LEAFS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Judged, ON_LEAFS, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
@@ -59,7 +59,7 @@ impl RowCheck for LeafnodeSubscriptionCountHigh {
         let severity = match most.value {
             many if many >= at.settings.count(&MANY) => Severity::Warning,
             many if many >= least => Severity::Info,
-            _ => return Ok(Outcome::Ok),
+            _ => return node.ok_if_all_listed(),
         };
         let step =
             Phrase::from("use wildcards to reduce the number of subscriptions on ").subject();

@@ -87,6 +87,9 @@ impl Follow for RenamedPeers {
                 let is_stale = known.stale.0.contains(name) && !attendance.answered(name);
                 let judged = if is_stale {
                     known.finding(name).into()
+                } else if known.whole.is_empty() && !attendance.answered(name) {
+                    // No epoch shows the whole group, so another peer may have replaced this one.
+                    looked.clone().and(Err(attendance.hidden_by(name)))
                 } else {
                     looked.clone().map(|()| Outcome::Ok)
                 };

@@ -57,10 +57,21 @@ impl Follow for ConsumerLeaderNotCoLocated {
             Some((one.subject().named("account_id")?, (clients_by_cluster(&one).transpose()?, one)))
         });
         let spread: BTreeMap<&str, _> = spread.collect();
-        for one in consumers.iter().take_while(|_| !spread.is_empty()) {
+        let missing = if accounts.attendance.has_several_clusters() {
+            accounts.missing_servers()
+        } else {
+            None
+        };
+        if spread.is_empty() && missing.is_none() {
+            return;
+        }
+        for one in consumers.iter() {
             let Some((clusters, account)) =
                 one.subject().named("account_id").and_then(|id| spread.get(id))
             else {
+                if let Some(missing) = &missing {
+                    report(Arc::clone(one.subject()), Err(missing.clone()), out);
+                }
                 continue;
             };
             let judged = clusters

@@ -109,6 +109,9 @@ impl RowCheck for AckPendingBuildup {
             Err(Reason::FieldUnseen.into())
         } else if most > BY_DESIGN {
             slow(&acks(), waiting, taken >= most).columns(Self::COLUMNS[..CITED].to_vec()).into()
+        } else if before.is_none() && taken >= most && !is_working {
+            // Only the next epoch shows whether it has stalled.
+            Err(Reason::HistoryShort.into())
         } else {
             Ok(Outcome::Ok)
         }

@@ -46,7 +46,7 @@ impl RowCheck for LeafCompressionDisabled {
         let Some(mode) =
             modes.iter().find(|it| ["off", "not supported"].contains(&it.value.as_str()))
         else {
-            return Ok(Outcome::Ok);
+            return seen.ok_if_all_listed();
         };
         let nearest = seen
             .of_each(leaf::RTT)?

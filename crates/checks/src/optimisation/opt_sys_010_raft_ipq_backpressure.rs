@@ -11,7 +11,7 @@ use crate::internal::{Role, Trouble};
 use crate::kit::{Always, Bad, Judged, ON_RAFT_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
 use crate::words::quantity;
 
 pub(super) static CHECK: Check = Check {
@@ -57,6 +57,7 @@ impl RowCheck for RaftIpqBackpressure {
             past.overruns.as_ref().is_some_and(|before| before.get(*name).unwrap_or(&0) < count)
         };
         let overrun = overruns.iter().find(is_new).map(|(name, _)| name.clone());
+        let may_be_new = past.overruns.is_none() && !overruns.is_empty();
         past.overruns = seen.if_all_tell(overruns).ok();
         let ((told, row), why) = if let Some(member) =
             seen.members()?.find(|(told, _)| Some(told.server()) == overrun.as_ref())
@@ -69,7 +70,7 @@ impl RowCheck for RaftIpqBackpressure {
             let worst = seen.worst(at.settings.count(&QUEUED), longest)?;
             let is_lasting = past.always.twice(worst.is_some(), at)?;
             let Some((member, queued)) = worst.filter(|_| is_lasting) else {
-                return Ok(Outcome::Ok);
+                return if may_be_new { Err(Reason::FirstEpoch.into()) } else { Ok(Outcome::Ok) };
             };
             (member, format!(", with {} in one queue", quantity(queued, "entry", "entries")))
         };

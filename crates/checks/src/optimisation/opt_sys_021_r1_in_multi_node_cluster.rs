@@ -8,7 +8,7 @@ use crate::check::Check;
 use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Gain, Grouped, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
-use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "OPT_SYS_021",
@@ -39,7 +39,7 @@ impl RowCheck for R1InMultiNodeCluster {
         stream::SOURCES.declared(),
     ];
 
-    fn judge(stream: &Seen<'_, Stream>, (): &mut (), _: &Judging<'_>) -> Judged {
+    fn judge(stream: &Seen<'_, Stream>, (): &mut (), at: &Judging<'_>) -> Judged {
         let row = stream.row()?;
         if row.get(stream::REPLICAS)? > 1 {
             return Ok(Outcome::Ok);
@@ -62,9 +62,16 @@ impl RowCheck for R1InMultiNodeCluster {
             || row.get(stream::SEALED)?
             || !row.get(stream::MIRROR)?.is_empty()
             || peers < 3
-            || servers() < 3
         {
             return Ok(Outcome::NotApplicable);
+        }
+        if servers() < 3 {
+            // Only the header names a server that its peers have dropped.
+            return if at.context.header_lost {
+                Err(Reason::MembershipUnknown.into())
+            } else {
+                Ok(Outcome::NotApplicable)
+            };
         }
         let step = Phrase::from("give ")
             .subject()

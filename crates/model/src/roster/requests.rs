@@ -72,8 +72,11 @@ impl Roster {
                 Status::Denied | Status::NotSupported | Status::NoResponders | Status::Skipped
             )
         };
+        // Without its header, an epoch does not show what was left out on purpose.
+        let asked = &header.asked.endpoints;
+        let was_planned = asked.contains(&Endpoint::CONNZ) || (asked.is_empty() && !tables.whole());
         // A damaged recording may have lost exactly the captures of requests that succeeded.
-        self.connections_requested = header.asked.endpoints.contains(&Endpoint::CONNZ)
+        self.connections_requested = was_planned
             && (!tables.whole()
                 || captures.peek().is_none()
                 || captures.any(|capture| !refused(&capture.status)));

@@ -58,7 +58,9 @@ impl<'a> Judging<'a> {
     #[doc(hidden)]
     pub fn plain(&mut self, subjects: &Subjects, mut verdicts: Vec<Option<Plain>>) {
         for (subject, verdict) in subjects.iter().zip(&mut verdicts) {
-            if self.may_lack_a_server(subject) && *verdict == Some(Plain::Ok) {
+            if self.may_lack_a_server(subject)
+                && matches!(verdict, Some(Plain::Ok | Plain::NotApplicable))
+            {
                 *verdict = Some(Plain::Unknown(Reason::MembershipUnknown));
             }
         }

@@ -1,6 +1,6 @@
 //! Pairs of servers with fewer connections than accounts are spread over.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::order::IntoMap as _;
@@ -11,17 +11,53 @@ use nats_hindsight_snapshot::Endpoint;
 use serde_json::json;
 use smol_str::SmolStr;
 
-use crate::kit::{Bad, Pair};
+use crate::kit::{Bad, Judged, Outcome, Pair};
 use crate::report::Severity;
 use crate::server::steps::find_in_logs;
-use crate::verdict::{Citation, Claim, Command, Phrase, Verb};
+use crate::verdict::{Citation, Claim, Command, Phrase, Reason, Verb};
 
 /// The size of a pool, and whether the reply that tells it came without an envelope.
 pub(super) type Pool = (u64, bool);
 
+/// What one epoch shows of the route pools.
+#[derive(Clone, Default)]
+pub(super) struct Pools {
+    pub(super) short: BTreeMap<Pair, Pool>,
+    /// Ids of the servers that reported both their pool size and their routes.
+    reported: BTreeSet<SmolStr>,
+    /// Whether both were requested. Otherwise the check leaves pools out.
+    were_requested: bool,
+}
+
+impl Pools {
+    pub(super) fn of(view: &View<'_>) -> Self {
+        let with_varz: BTreeSet<&str> = view.rows::<Server>().map(|(id, ..)| id).collect();
+        let with_routes = view.rows::<Routing>().map(|(id, ..)| id);
+        let asked = &view.header().asked.endpoints;
+        Self {
+            short: incomplete(view),
+            reported: with_routes.filter(|id| with_varz.contains(id)).map(SmolStr::new).collect(),
+            were_requested: asked.contains(&Endpoint::VARZ) && asked.contains(&Endpoint::ROUTEZ),
+        }
+    }
+
+    /// The verdict on servers of which no pool was seen to be incomplete twice in a row.
+    pub(super) fn ok_if_proven(&self, members: &[SmolStr], before: &Self) -> Judged {
+        let is_reported = members.iter().all(|id| self.reported.contains(id));
+        if self.were_requested && members.len() > 1 && !is_reported {
+            return Err(Reason::ServerSilent.into());
+        }
+        let mut short = self.short.keys().flatten();
+        if short.any(|id| members.contains(id) && !before.reported.contains(id)) {
+            return Err(Reason::FirstEpoch.into());
+        }
+        Ok(Outcome::Ok)
+    }
+}
+
 /// The pairs with fewer connections than both have in their pools, with the pool of the first one. An
 /// account may have a connection of its own, which does not count.
-pub(super) fn incomplete(view: &View<'_>) -> BTreeMap<Pair, Pool> {
+fn incomplete(view: &View<'_>) -> BTreeMap<Pair, Pool> {
     let pool = |(id, bare, row): (_, _, Row<'_, Server>)| {
         Some((id, (row.get(server::POOL_SIZE).ok()?, bare)))
     };

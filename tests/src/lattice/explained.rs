@@ -89,8 +89,10 @@ fn names(subject: &Subject, name: &str) -> bool {
             [account, account_id, user_id].into_iter().any(|part| part == name)
         }
         Subject::Gateway { cluster, remote } => cluster == name || remote == name,
-        Subject::Stream { stream, .. } => stream == name,
-        Subject::Consumer { stream, consumer, .. } => stream == name || consumer == name,
+        Subject::Stream { account_id, stream, .. } => account_id == name || stream == name,
+        Subject::Consumer { account_id, stream, consumer, .. } => {
+            [account_id, stream, consumer].into_iter().any(|part| part == name)
+        }
         Subject::Account { account_id, .. } => account_id == name,
         Subject::MetaGroup { domain } => domain == name,
         Subject::Workload { .. } | Subject::Other => false,

@@ -5,11 +5,11 @@
 //! | before | after |
 //! |---|---|
 //! | `ok` | `ok`, `unknown`; in epochs whose captures record time-outs also `HINT_001` `unresponsive` and `SERVICE_002` `silent`; after a lost epoch also what that one had found |
-//! | `finding` | `finding`, `unknown`; `ok` if it compares with the first epoch, and that was lost |
+//! | `finding` | `finding`, `unknown`; `ok` if it compares with the first epoch, and that was lost, or if STATSZ replaces VARZ and the next epoch has the finding |
 //! | `unknown` | `unknown`; in epochs whose captures record time-outs also `HINT_001` `unresponsive`; after a lost epoch also what that one had found; `ok` if nothing is left that names the server that hid it |
-//! | `not_applicable` | `not_applicable`, `unknown` |
+//! | `not_applicable` | `not_applicable`, `unknown`; after a lost epoch also what that one had found |
 //! | nothing | nothing, `unknown`; `not_applicable` if a lost epoch said that it ended |
-//! | anything | nothing, if all records that name the subject are gone |
+//! | anything | nothing, if all records that name the subject are gone, or if it was `not_seen` |
 //!
 //! And the report explains every change: its coverage, an unknown or a problem names the lost data.
 //!
@@ -25,6 +25,7 @@ use std::collections::BTreeMap;
 use nats_hindsight_analyzer::check::Check;
 use nats_hindsight_analyzer::engine::VerdictRow;
 use nats_hindsight_analyzer::report::{Report, Subject};
+use nats_hindsight_snapshot::Endpoint;
 
 pub use lost::{Loss, Lost, Record, records};
 
@@ -34,6 +35,12 @@ use naming::Naming;
 
 /// Checks that report silence itself, with the kind of that finding.
 const SILENCES: [(&str, &str); 2] = [("HINT_001", "unresponsive"), ("SERVICE_002", "silent")];
+
+/// Whether a check reads STATSZ if VARZ is missing. STATSZ is requested earlier, so it shows what a
+/// server counted between the two requests only in the next epoch.
+pub fn falls_back_on_statsz(check: &Check) -> bool {
+    check.required.contains(&&[Endpoint::VARZ, Endpoint::STATSZ][..])
+}
 
 /// Code, subject and uuid of the epoch. Labels of systems and indexes of epochs may change when an
 /// epoch is lost.
@@ -190,7 +197,8 @@ impl Move<'_> {
                 let epoch = self.lattice.place(&self.key.2);
                 epoch.is_some_and(|epoch| self.lattice.naming.forgets_a_server(epoch, self.lost))
             }
-            ("finding", "ok") => self.begins_later(),
+            ("not_applicable", "finding") => self.is_late(),
+            ("finding", "ok") => self.begins_later() || self.is_sampled_earlier(),
             (before, now) => before == now,
         }
     }
@@ -206,7 +214,9 @@ impl Move<'_> {
             let mut rows = self.report.systems.iter().flat_map(|system| &system.epochs);
             return !rows.any(|row| row.uuid == *uuid);
         }
-        !self.lattice.naming.is_left(check, subject, epoch, self.lost)
+        // The check gave no verdict before either; the engine adds this one to an open finding.
+        self.before.reason == Some("not_seen")
+            || !self.lattice.naming.is_left(check, subject, epoch, self.lost)
     }
 
     /// Whether the check compares with the first epoch that shows the subject, and says that this is
@@ -222,6 +232,18 @@ impl Move<'_> {
         rows.any(|rows| {
             rows.iter().any(|row| matches!(row.reason, Some("first_epoch" | "history_short")))
         })
+    }
+
+    /// Whether the check read STATSZ for lack of VARZ, and has the finding in the next epoch.
+    fn is_sampled_earlier(&self) -> bool {
+        let (code, subject, uuid) = self.key;
+        let now = self.lattice.place(uuid).unwrap_or_default();
+        let Some(next) = self.lattice.uuids.get(now + 1) else { return false };
+        let next = self.after.get(&(*code, subject.clone(), next.clone()));
+        self.lost.epochs.contains(&now)
+            && self.lost.names.contains(&Endpoint::VARZ.to_string())
+            && self.lattice.checks.iter().any(|it| it.code == *code && falls_back_on_statsz(it))
+            && next.is_some_and(|rows| rows.iter().any(|row| row.verdict == "finding"))
     }
 
     /// Whether a lost epoch had this finding. What changed since the epoch before is then found in the

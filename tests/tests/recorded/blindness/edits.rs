@@ -21,10 +21,15 @@ pub(super) struct Edit {
 
 impl Edit {
     /// Loses every selection in both ways, from all epochs and from single ones: from each if
-    /// `thorough`, else from one.
-    pub(super) fn all(recording: &Recording, thorough: bool) -> Vec<Self> {
+    /// `thorough`, else from one. Endpoints that no check declares are left to [`Self::undeclared`].
+    pub(super) fn all(recording: &Recording, checks: &[&Check], thorough: bool) -> Vec<Self> {
         let mut edits = Vec::new();
         for (number, selection) in Selection::all(recording).into_iter().enumerate() {
+            if let Selection::Endpoints(lost) = &selection
+                && !checks.iter().any(|check| lost.iter().any(|endpoint| check.declares(endpoint)))
+            {
+                continue;
+            }
             let all = selection_epochs(&selection, recording);
             let one = number % all.len().max(1);
             let each = all.iter().enumerate().filter(|(at, _)| thorough || *at == one);

@@ -22,8 +22,9 @@ pub(super) fn wrong(judge: &Judge, whole: &Recording) -> Vec<String> {
     let prepared = Prepared::new(whole);
     let mut wrong = Vec::new();
     let mut tried: BTreeSet<u64> = BTreeSet::new();
-    let undeclared = Edit::undeclared(whole, &judge.checks);
-    for edit in Edit::all(whole, judge.thorough).into_iter().chain(undeclared) {
+    let checks = &judge.options.checks;
+    let undeclared = Edit::undeclared(whole, checks);
+    for edit in Edit::all(whole, checks, judge.thorough).into_iter().chain(undeclared) {
         let lost = edit.lost(whole);
         let bytes = edit.bytes(&prepared, &lost);
         if !tried.insert(hash(&bytes)) {
@@ -67,12 +68,28 @@ fn noticed(selection: &Selection, before: &Shown, after: &Judged) -> Vec<String>
     changed.map(|check| describe(check.code)).collect()
 }
 
-/// What a finding says by itself. Which other finding explains it depends on the other check.
+/// What a finding says by itself. Which other finding explains it depends on the other check, and
+/// its sentences name the account only if the report has findings in several.
 fn without_causes(mut finding: Value) -> Value {
     if let Some(finding) = finding.as_object_mut() {
         finding.retain(|key, _| !matches!(key.as_str(), "explained_by" | "told_by"));
     }
+    if let Some(account) = finding["subject"]["account"].as_str() {
+        let qualifier = format!(" (account {account})");
+        for key in ["says", "first_said", "summary", "do"] {
+            finding[key] = words(&finding[key]).replace(&qualifier, "").into();
+        }
+    }
     finding
+}
+
+/// The text of one or more sentences.
+fn words(sentence: &Value) -> String {
+    match sentence {
+        Value::Array(pieces) => pieces.iter().map(words).collect(),
+        Value::Object(piece) => piece.values().map(words).collect(),
+        other => other.as_str().unwrap_or_default().to_owned(),
+    }
 }
 
 /// A check only says that it lacks a reply of a server. The engine chooses one of these reasons from all

@@ -4,6 +4,7 @@
 //! A recording without some replies is judged once, by all checks together, and then every check is
 //! compared. So the time of these tests grows with the number of checks, not with its square.
 
+mod cases;
 mod edits;
 mod lost;
 mod named;
@@ -22,7 +23,7 @@ use nats_hindsight_tests::workers::on_all_cores;
 
 /// Judges with a list of checks, and counts how often.
 struct Judge {
-    checks: Vec<&'static Check>,
+    options: Options,
     /// Whether replies are lost from each epoch in turn. Otherwise one epoch stands for all.
     thorough: bool,
     count: Cell<usize>,
@@ -30,12 +31,16 @@ struct Judge {
 
 impl Judge {
     fn new(checks: Vec<&'static Check>, thorough: bool) -> Self {
-        Self { checks, thorough, count: Cell::new(0) }
+        Self::with_options(Options { checks, ..Options::default() }, thorough)
+    }
+
+    fn with_options(options: Options, thorough: bool) -> Self {
+        Self { options, thorough, count: Cell::new(0) }
     }
 
     fn judge(&self, intake: &Intake) -> Judged {
         self.count.set(self.count.get() + 1);
-        judge_opened(intake, Options { checks: self.checks.clone(), ..Options::default() })
+        judge_opened(intake, self.options.clone())
     }
 }
 
@@ -76,7 +81,14 @@ fn endpoints_that_were_never_asked_only_make_verdicts_unknown() {
 #[test]
 #[ignore = "long: thousands of edits, in every epoch of every recording"]
 fn lost_replies_of_any_epoch_only_make_verdicts_unknown() {
-    assert_law(lost::wrong, &scenarios(), true, 300);
+    // `RECORDINGS=healthy,mirrors` runs only these.
+    match std::env::var("RECORDINGS") {
+        Ok(names) => {
+            let names: Vec<String> = names.split(',').map(str::to_owned).collect();
+            assert_law(lost::wrong, &names, true, 10);
+        }
+        Err(_) => assert_law(lost::wrong, &scenarios(), true, 300),
+    }
 }
 
 #[test]

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use nats_hindsight_analyzer::check::Check;
 use nats_hindsight_analyzer::engine::VerdictRow;
 use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_tests::lattice::falls_back_on_statsz;
 use nats_hindsight_tests::recording::{Epoch, Recording};
 use nats_hindsight_tests::verdicts::{subject_kind, subject_name};
 
@@ -20,12 +21,12 @@ pub(super) fn wrong(judge: &Judge, whole: &Recording) -> Vec<String> {
     let before = before.log_by_check();
     let asked = endpoints(whole);
     let mut wrong = Vec::new();
-    for unasked in sets(&asked, &judge.checks) {
+    for unasked in sets(&asked, &judge.options.checks) {
         let drop = |epoch: &mut Epoch| unasked.iter().for_each(|e| epoch.drop_endpoint(e));
         let after = judge.judge(&whole.clone().each(drop).open());
         let now = after.log_by_check();
         let left: Endpoints = asked.difference(&unasked).cloned().collect();
-        let moves = judge.checks.iter().flat_map(|check| {
+        let moves = judge.options.checks.iter().flat_map(|check| {
             let rows = [&before, &now]
                 .map(|log| log.get(check.code).map(Vec::as_slice).unwrap_or_default());
             if unasked.iter().any(|endpoint| check.declares(endpoint)) {
@@ -67,8 +68,12 @@ fn moves(
         after.iter().map(|row| ((&row.subject, row.epoch), row.verdict)).collect();
     let mut wrong = Vec::new();
     for row in before {
+        let is_found_next = unasked.contains(&Endpoint::VARZ)
+            && falls_back_on_statsz(check)
+            && now.get(&(&row.subject, row.epoch + 1)) == Some(&"finding");
         let now = now.get(&(&row.subject, row.epoch)).copied();
         let why = match (row.verdict, now) {
+            ("finding", Some("ok")) if is_found_next && !lacks_group(check, row, left) => continue,
             ("ok", Some("finding")) | ("finding", Some("ok")) if !judges_less => "turned",
             (before, Some(now)) if now == "ok" || (now == "finding" && before != now) => {
                 if !lacks_group(check, row, left) {

@@ -8,11 +8,18 @@ permissions:
   contents: read
 
 jobs:
-  install:
+  test:
     runs-on: ubuntu-latest
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v4
-      - run: cargo test --locked --package xtask --test dist -- --ignored
+      # For the test that reads an export with Spark.
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      # The long tests also build, install and run the packages.
+      - run: cargo xtask test --long --locked
       - run: >
           cargo package --locked --workspace --exclude xtask --exclude nats-hindsight-tests
           --exclude nats-hindsight-testkit --exclude nats-hindsight-shared-features
@@ -46,7 +53,7 @@ jobs:
           path: target/packages
 
   publish:
-    needs: [install, build]
+    needs: [test, build]
     runs-on: ubuntu-latest
     permissions:
       contents: write

@@ -59,10 +59,19 @@ fn memory() -> usize {
     line.trim().trim_end_matches(" kB").parse().unwrap()
 }
 
-/// Servers and leaders are lost and come back all the time. Run it alone: other tests use memory, too.
+/// Servers and leaders are lost and come back all the time.
 #[test]
 #[ignore = "long: a week of epochs, one a minute"]
 fn the_length_of_a_watch_takes_no_memory() {
+    // Other tests use memory too, so this one starts itself again in a process of its own.
+    if !std::env::args().any(|argument| argument == "--exact") {
+        let name = "followed::the_length_of_a_watch_takes_no_memory";
+        let mut alone = std::process::Command::new(std::env::current_exe().unwrap());
+        let output = alone.args(["--ignored", "--exact", name]).output().unwrap();
+        let printed = String::from_utf8_lossy(&output.stdout);
+        assert!(printed.contains("ok. 1 passed"), "{printed}");
+        return;
+    }
     let hour = Recording::fixture("stream-faults");
     let options = Options::default();
     let mut follower = Follower::new("prod", &options).unwrap();

@@ -1,6 +1,7 @@
 //! Frames in another order, repeated or missing.
 
 use std::collections::BTreeSet;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use nats_hindsight_tests::recording::{DISTINCT, other_scenarios};
 
@@ -68,12 +69,19 @@ fn missing_frames_affect_no_other_frame() {
 }
 
 #[test]
-#[ignore = "long: a third of the frames of twenty more recordings"]
+#[ignore = "long: a third of the frames of all other recordings"]
 fn missing_frames_affect_no_other_frame_in_the_other_recordings() {
+    let mut failed = Vec::new();
     for (number, name) in other_scenarios().iter().enumerate() {
         let whole = whole(name);
         // Each recording loses another third of its frames, so that every endpoint is lost
         // somewhere.
-        (number % 3..whole.pieces.len()).step_by(3).for_each(|at| check_without_frame(&whole, at));
+        for at in (number % 3..whole.pieces.len()).step_by(3) {
+            // One run shows all failures.
+            if catch_unwind(AssertUnwindSafe(|| check_without_frame(&whole, at))).is_err() {
+                failed.push(format!("{name} without frame {at}"));
+            }
+        }
     }
+    assert!(failed.is_empty(), "{failed:#?}");
 }

@@ -80,10 +80,19 @@ impl Follow for RenamedPeers {
         let mut verdicts: BTreeMap<Subject, Judged> = attendance.seats().map(outside).collect();
         for seen in entries.iter_after(history) {
             let known = groups.entry(Arc::clone(seen.subject())).or_default();
+            let stale_before = known.stale.0.clone();
             let looked = known.look(&seen, out);
             let new = seen.context().names.iter().filter(|name| attendance.answered(name));
             known.seats.extend(new.map(|name| (name.clone(), attendance.seat(name))));
             for (name, seat) in &known.seats {
+                // A removed peer needs a last verdict only to close its finding.
+                if looked.is_ok()
+                    && !seen.context().names.contains(name)
+                    && !stale_before.contains(name)
+                    && !known.stale.0.contains(name)
+                {
+                    continue;
+                }
                 let is_stale = known.stale.0.contains(name) && !attendance.answered(name);
                 let judged = if is_stale {
                     known.finding(name).into()

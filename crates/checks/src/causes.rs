@@ -11,19 +11,29 @@ pub struct Link {
     pub via: Relation,
     /// Empty for every finding that has this relation.
     pub effects: &'static [Trouble],
+    /// How soon after the beginning of the cause the effect has to begin. Without it, the two have to overlap.
+    pub within_ms: Option<i64>,
 }
 
 impl Link {
+    const fn within(self, seconds: i64) -> Self {
+        Self { within_ms: Some(seconds * 1000), ..self }
+    }
+
     pub fn leads_to(&self, effect: Trouble) -> bool {
         self.effects.is_empty() || self.effects.contains(&effect)
     }
 }
 
 const fn link(causes: &'static [Trouble], via: Relation, effects: &'static [Trouble]) -> Link {
-    Link { causes, via, effects }
+    Link { causes, via, effects, within_ms: None }
 }
 
 const ANY: &[Trouble] = &[];
+
+const OUT_OF_CONTACT: &[Trouble] = &[ServerIsolated, ServerHung, ServerUnreachable, LinkCut];
+const NOT_DRAINING: &[Trouble] = &[NoClient, ConsumerStalled, Redelivery, ConsumerBacklog];
+const FILLING: &[Trouble] = &[StreamFull, StreamFilling];
 
 /// For each effect, the first row that finds a cause counts.
 pub static LINKS: &[Link] = &[
@@ -34,20 +44,40 @@ pub static LINKS: &[Link] = &[
         LimitedBy,
         &[AssetsUnhealthy, JetstreamUnhealthy, LeaderFlapping],
     ),
+    link(OUT_OF_CONTACT, Same, &[ServerDown, ServerStall, NoMetaLeader, StaleConnection]),
     link(&[ServerDown, LeafDown], MissingPeer, ANY),
+    link(OUT_OF_CONTACT, MissingPeer, ANY),
     link(&[FileStoreFull, MemoryStoreFull, JetstreamUnhealthy], StoppedPeer, ANY),
+    link(OUT_OF_CONTACT, StoppedPeer, ANY),
+    link(&[JetstreamUnhealthy], MissingPeer, &[Elections]),
     link(&[ReplicaOffline], MetaGroup, &[ReplicaOffline, ReplicaLag, ReplicaCount, NoLeader]),
     link(
         &[NoLeader],
         MetaGroup,
-        &[JetstreamUnhealthy, LeaderFlapping, ApiLoad, ApiBacklog, ApiErrors],
+        &[JetstreamUnhealthy, NoMetaLeader, LeaderFlapping, ApiLoad, ApiBacklog, ApiErrors],
     ),
-    link(&[LeaderUnknown], MetaGroup, &[JetstreamUnhealthy]),
+    link(&[LeaderUnknown], MetaGroup, &[JetstreamUnhealthy, NoMetaLeader]),
     link(&[NoLeader], Same, &[LeaderUnknown, ApiBacklog]),
     link(&[NoLeader], Origin, &[Sourcing]),
     link(&[RouteMissing], Implicated, &[StaleConnection, SlowConsumer]),
     link(&[RaftSlow], Same, &[RaftBacklog, ReplicaLag]),
     link(&[ReplicaLag], Implicated, &[ReplicaDivergence]),
+    link(
+        &[ServerIsolated, LinkCut],
+        Peer,
+        &[
+            RouteMissing,
+            NoLeader,
+            ReplicaOffline,
+            ReplicaLag,
+            LeaderUnknown,
+            LeaderFlapping,
+            Elections,
+        ],
+    ),
+    link(&[ServerIsolated], Affects, &[ServerDown]),
+    link(OUT_OF_CONTACT, Peer, &[NoMetaLeader, StaleConnection, Latency, LinkBacklog]),
+    link(&[ServerDown, Restart], Peer, &[NoMetaLeader, ConnectionSurge, ApiSurge]).within(20),
     // A process ends.
     link(&[MemoryLimit], LimitedBy, &[Restart, RestartLoop]),
     link(&[PodNotRunning], Workload, &[ServerDown, RestartLoop, ServiceDown, MixedVersions]),
@@ -57,7 +87,7 @@ pub static LINKS: &[Link] = &[
     link(
         &[Restart, RestartLoop, MixedVersions],
         Implicated,
-        &[JetstreamUnhealthy, AssetsUnhealthy, Churn, Inventory],
+        &[JetstreamUnhealthy, NoMetaLeader, AssetsUnhealthy, Churn, Inventory],
     ),
     link(&[Restart, RestartLoop, ServerDown], RunsOn, &[MessagesLost, RaftBacklog]),
     link(&[ServiceDown], Implicated, &[Inventory]),
@@ -83,6 +113,68 @@ pub static LINKS: &[Link] = &[
     link(&[ConsumerStalled], Same, &[ConsumerBacklog]),
     link(&[Stranded], Implicated, &[AckFloorStuck]),
     link(&[Stranded], Same, &[AckFloorStuck]),
+    // Somebody changed something.
+    link(&[StreamEdit], Affects, &[StreamFull, StreamFilling, MessagesMissed, HighCount])
+        .within(120),
+    link(&[StreamDeleted], Origin, &[Sourcing]).within(180),
+    link(
+        &[ConsumerEdit],
+        Same,
+        &[NoClient, ConsumerStalled, Redelivery, ConsumerBacklog, AckFloorStuck],
+    )
+    .within(30),
+    link(&[ConsumerEdit, ConsumerDeleted], DrainedBy, FILLING).within(120),
+    link(&[Rollout], Affects, &[ServiceErrors]).within(120),
+    link(&[Rollout], Same, &[ServiceDown]).within(30),
+    link(
+        &[Reload],
+        Affects,
+        &[PermissionDenied, AcksDenied, ClientRejected, ConnectionLimit, JetstreamUnhealthy],
+    )
+    .within(15),
+    link(&[Reload], Cluster, &[Drift]).within(15),
+    // Load steps up.
+    link(
+        &[MessageSurge],
+        Same,
+        &[StreamFull, StreamFilling, StreamSize, ReplicaLag, RaftSlow, RaftBacklog],
+    ),
+    link(&[MessageSurge], Stream, &[ConsumerBacklog, MessagesMissed]),
+    link(
+        &[MessageSurge],
+        Affects,
+        &[
+            SlowConsumer,
+            ClientPending,
+            PublisherStalled,
+            LinkBacklog,
+            CpuHigh,
+            FileStoreFull,
+            FileStoreLow,
+            MemoryStoreFull,
+            MemoryStoreLow,
+            StorageGrowth,
+            AccountStorage,
+        ],
+    ),
+    link(&[ConnectionSurge], Peer, &[Churn]),
+    link(&[ConnectionSurge], Same, &[ConnectionLimit]),
+    link(&[ApiSurge], Peer, &[ApiLoad, ApiBacklog, ApiErrors]),
+    // Messages are not taken, so a queue fills, so its publishers are refused.
+    link(&[AcksDenied], Affects, &[NoClient, ConsumerStalled, Redelivery, AckFloorStuck])
+        .within(30),
+    link(&[NoLeader], Same, NOT_DRAINING),
+    link(
+        &[ServerDown, ServerIsolated, ServerHung, ServerUnreachable, LinkCut, JetstreamUnhealthy],
+        RunsOn,
+        NOT_DRAINING,
+    )
+    .within(15),
+    link(&[ConsumerStalled], Same, &[Redelivery]),
+    link(NOT_DRAINING, Same, &[MessagesMissed]),
+    link(NOT_DRAINING, DrainedBy, FILLING),
+    link(&[StreamFull, NoLeader], PublishesTo, &[ServiceErrors]),
+    link(&[StreamDeleted], PublishesTo, &[ServiceErrors]).within(30),
     // Advice goes with what would be acted on first.
     link(&[ServerDown, Restart, RestartLoop, MemoryLimit, MixedVersions], Hosts, &[PodAtRisk]),
     link(&[UnusedReservation], Same, &[StorageReserved]),
@@ -101,4 +193,89 @@ pub static LINKS: &[Link] = &[
     link(&[RemoteClients], Same, &[GatewayTraffic]),
     // A consumer cannot work without its stream.
     link(&[NoLeader], Stream, ANY),
+    link(&[RollingRestart, ScaleIn, ScaleOut, ReplicaChange], PartOf, ANY),
+];
+
+/// What happens at one moment, and is worth naming before a problem even without a link.
+pub const CHANGES: &[Trouble] = &[
+    Reload,
+    StreamEdit,
+    StreamDeleted,
+    ConsumerEdit,
+    ConsumerDeleted,
+    AccountChange,
+    DomainChange,
+    Rollout,
+    Restart,
+    PeerRemoval,
+    Elections,
+    MessageSurge,
+    ConnectionSurge,
+    ApiSurge,
+    RollingRestart,
+    ScaleIn,
+    ScaleOut,
+    ReplicaChange,
+];
+
+/// The findings that only repeat the trigger which explains them.
+pub const RESTATED: &[Trouble] =
+    &[ServerDown, RouteMissing, StaleConnection, Restart, PeerRemoval, ApiLoad, Churn];
+
+/// What planned work is expected to bring for a short time. It is empty for everything else.
+pub const fn expected_of(work: Trouble) -> &'static [Trouble] {
+    match work {
+        RollingRestart | ScaleIn => &[
+            ServerDown,
+            Restart,
+            PeerRemoval,
+            NotReady,
+            MixedVersions,
+            NoLeader,
+            NoMetaLeader,
+            LeaderFlapping,
+            ReplicaOffline,
+            ReplicaLag,
+            ReplicaCount,
+            RouteMissing,
+            Churn,
+        ],
+        ScaleOut => &[NotReady, NoMetaLeader, RouteMissing],
+        ReplicaChange => &[StreamEdit, ReplicaOffline, ReplicaLag, ReplicaCount],
+        _ => &[],
+    }
+}
+
+/// The first step for a change that is a finding, once it has caused trouble.
+pub const fn how_to_revert(change: Trouble) -> Option<&'static str> {
+    match change {
+        Reload => {
+            Some("compare the configuration with its previous version, correct it and reload again")
+        }
+        StreamEdit => Some(
+            "unless the edit was intended, restore the previous settings. That does not bring back removed messages",
+        ),
+        _ => None,
+    }
+}
+
+/// Trouble that applications notice.
+pub struct Felt {
+    pub trouble: Trouble,
+    /// The kind of subject.
+    pub subject: &'static str,
+    pub kind: Option<&'static str>,
+    pub words: &'static str,
+}
+
+pub const FELT: &[Felt] = &[
+    Felt { trouble: StreamFull, subject: "stream", kind: Some("refuses"), words: "refused writes" },
+    Felt {
+        trouble: NoLeader,
+        subject: "stream",
+        kind: None,
+        words: "could not be written or read",
+    },
+    Felt { trouble: ServiceDown, subject: "service", kind: None, words: "did not answer" },
+    Felt { trouble: ServiceErrors, subject: "service", kind: None, words: "failed requests" },
 ];

@@ -3,8 +3,13 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use nats_hindsight_model::rows::{Absent, AnyTable, Cell, Declared, Role, Row, Type};
+use nats_hindsight_model::rows::{
+    Absent, AnyTable, Cell, Column, Declared, Role, Row, Table, Type, Value,
+};
 use smol_str::SmolStr;
+
+use super::Thing;
+use crate::report::Subject;
 
 /// Some values of a row. Servers omit most fields, so only those are kept that the reply has.
 #[derive(Clone, Debug, Default)]
@@ -42,9 +47,61 @@ pub struct Facts {
     pub(crate) hosts: Vec<SmolStr>,
     /// The instances of a service, by version.
     pub(crate) instances: BTreeMap<SmolStr, usize>,
+    /// What the instances of each version have counted since they started.
+    pub(crate) served: BTreeMap<SmolStr, Served>,
+    /// The messages that the clients of an account have published, if all servers report them.
+    pub(crate) published: Option<u64>,
+    /// Whether the values are those of its leader, or of its only replica.
+    pub(crate) is_authoritative: bool,
+    pub(super) cluster: SmolStr,
+    pub(super) domain: SmolStr,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Served {
+    pub(crate) requests: u64,
+    pub(crate) errors: u64,
 }
 
 impl Facts {
+    /// A value that a state keeps.
+    pub(crate) fn get<T: Table, V: Value>(&self, column: Column<T, V>) -> Option<V> {
+        let column = column.declared();
+        self.cell(column).map_or_else(|| V::absent(column.absent), V::read)
+    }
+
+    /// The subject that checks use for the thing with these facts.
+    pub(crate) fn subject(&self, thing: &Thing) -> Option<Subject> {
+        let (cluster, domain) = (self.cluster.clone(), self.domain.clone());
+        let (account, name) = (thing.path.first()?.clone(), thing.path.last()?.clone());
+        let account_id = account.clone();
+        Some(match thing.kind {
+            "server" => self.server(&name),
+            "account" => Subject::Account { account, account_id },
+            "service" => Subject::Service { account, account_id, service: name },
+            "stream" => Subject::Stream { account, account_id, domain, cluster, stream: name },
+            "consumer" => Subject::Consumer {
+                account,
+                account_id,
+                domain,
+                cluster,
+                stream: thing.path.get(1)?.clone(),
+                consumer: name,
+            },
+            _ => return None,
+        })
+    }
+
+    /// A server without a cluster is filed under its own name.
+    fn server(&self, name: &SmolStr) -> Subject {
+        let cluster = if self.cluster.is_empty() { name } else { &self.cluster };
+        Subject::Server { cluster: cluster.clone(), server: name.clone() }
+    }
+
+    pub(crate) fn host_subjects(&self) -> Vec<Subject> {
+        self.hosts.iter().map(|name| self.server(name)).collect()
+    }
+
     fn cell(&self, column: &Declared) -> Option<&Cell> {
         self.numbers.cell(column).or_else(|| self.watched.cell(column))
     }

@@ -14,8 +14,10 @@ mod says;
 mod state;
 mod tracker;
 
+pub(crate) use compare::LEADER;
 pub use compare::{Change, What, compare};
 pub use facts::Facts;
+pub(crate) use facts::Served;
 pub(crate) use state::columns;
 pub use state::{State, Thing};
 pub use tracker::DatedChange;

@@ -38,6 +38,19 @@ impl Thing {
 }
 
 impl Change {
+    pub(crate) fn field(&self) -> Option<&str> {
+        if let What::Changed { field, .. } = &self.what { Some(field) } else { None }
+    }
+
+    /// `ack_wait from 30 s to 1 s`.
+    pub(crate) fn setting(&self) -> Sentence {
+        if let What::Changed { field, from, to } = &self.what {
+            setting(field, from, to)
+        } else {
+            Sentence::default()
+        }
+    }
+
     /// The change as a sentence.
     pub fn says(&self) -> Sentence {
         let thing = self.thing.with_kind();
@@ -60,7 +73,7 @@ impl Change {
                 "paused" if to == "true" => thing.text(" was paused"),
                 "paused" => thing.text(" was resumed"),
                 INSTANCES => thing.text(" went from ").name(from).text(" to ").name(to),
-                field => thing.then(&setting(field, from, to)),
+                field => thing.text(" changed ").then(&setting(field, from, to)),
             },
         }
     }
@@ -76,8 +89,7 @@ fn setting(column: &str, from: &str, to: &str) -> Sentence {
         None if value.is_empty() => "none".into(),
         None => Sentence::default().name(value),
     };
-    let changed = Sentence::from(" changed ").text(name);
-    changed.text(" from ").then(&value(from)).text(" to ").then(&value(to))
+    Sentence::from(name).text(" from ").then(&value(from)).text(" to ").then(&value(to))
 }
 
 #[cfg(test)]

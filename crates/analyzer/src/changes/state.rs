@@ -7,7 +7,9 @@ use jiff::Timestamp;
 use nats_hindsight_model::decode::{DecodeCache, load};
 use nats_hindsight_model::epoch::{Epoch, ServerIdentity};
 use nats_hindsight_model::intake::EpochIndex;
-use nats_hindsight_model::rows::tables::{self, consumer, jetstream, server, stream};
+use nats_hindsight_model::rows::tables::{
+    self, account::counters, consumer, jetstream, server, stream,
+};
 use nats_hindsight_model::rows::{Cell, Declared, Layout, Role, TableKind};
 use nats_hindsight_model::{JoinCache, View};
 use nats_hindsight_snapshot::Endpoints;
@@ -74,6 +76,11 @@ impl Reading {
         self
     }
 
+    fn keeping(mut self, columns: &[&'static Declared]) -> Self {
+        self.numbers.extend(columns);
+        self
+    }
+
     fn led_by(self, column: &'static Declared) -> Self {
         Self { leader: Some(column), ..self.watching(column) }
     }
@@ -86,10 +93,19 @@ static READINGS: LazyLock<[Reading; 5]> = LazyLock::new(|| {
         Reading::new(TableKind::Accounts, "account", &path[..1]),
         Reading::new(TableKind::Streams, "stream", &path[..2])
             .led_by(stream::LEADER.declared())
-            .watching(stream::CREATED.declared()),
+            .watching(stream::CREATED.declared())
+            .keeping(&[stream::LAST_SEQ.declared()]),
         Reading::new(TableKind::Consumers, "consumer", &path)
             .led_by(consumer::LEADER.declared())
-            .watching(consumer::PAUSED.declared()),
+            .watching(consumer::PAUSED.declared())
+            .keeping(&[
+                consumer::ACKED_SEQ.declared(),
+                consumer::ACKED_AT.declared(),
+                consumer::ACK_PENDING.declared(),
+                consumer::PENDING.declared(),
+                consumer::WAITING.declared(),
+                consumer::PUSH_BOUND.declared(),
+            ]),
         Reading::new(TableKind::JetStream, "meta group", &[jetstream::DOMAIN.declared()])
             .led_by(jetstream::META_LEADER.declared()),
     ]
@@ -97,7 +113,11 @@ static READINGS: LazyLock<[Reading; 5]> = LazyLock::new(|| {
 
 /// The columns that a state is made from.
 pub(crate) fn columns() -> impl Iterator<Item = &'static Declared> {
-    READINGS.iter().flat_map(|it| it.path.iter().chain(&it.watched).chain(&it.numbers)).copied()
+    READINGS
+        .iter()
+        .flat_map(|it| it.path.iter().chain(&it.watched).chain(&it.numbers))
+        .copied()
+        .chain([counters::ID.declared(), counters::RECEIVED_MSGS.declared()])
 }
 
 impl State {
@@ -119,10 +139,12 @@ impl State {
             let mut facts = Facts::default();
             for (_, instance) in service.instances.iter().filter(|(_, instance)| instance.answered)
             {
-                *facts
-                    .instances
-                    .entry(instance.version.clone().unwrap_or_default())
-                    .or_default() += 1;
+                let version = instance.version.clone().unwrap_or_default();
+                *facts.instances.entry(version.clone()).or_default() += 1;
+                let (served, (requests, errors)) =
+                    (facts.served.entry(version).or_default(), instance.served.unwrap_or_default());
+                served.requests = served.requests.saturating_add(requests);
+                served.errors = served.errors.saturating_add(errors);
             }
             if !facts.instances.is_empty() {
                 state.things.insert(
@@ -131,7 +153,45 @@ impl State {
                 );
             }
         }
+        if state.is_complete {
+            state.add_traffic(view);
+        }
         state
+    }
+
+    fn add_traffic(&mut self, view: &View<'_>) {
+        for reply in view.all_rows(TableKind::AccountCounters) {
+            if let Cell::Text(id) = reply.row.cell(counters::ID.declared())
+                && let Cell::Unsigned(count) = reply.row.cell(counters::RECEIVED_MSGS.declared())
+                && let Some(facts) =
+                    self.things.get_mut(&Thing { kind: "account", path: vec![id.clone()] })
+            {
+                facts.published = Some(facts.published.unwrap_or(0).saturating_add(*count));
+            }
+        }
+    }
+
+    pub(crate) fn of_kind(&self, kind: &'static str) -> impl Iterator<Item = (&Thing, &Facts)> {
+        self.things
+            .range(Thing { kind, path: Vec::new() }..)
+            .take_while(move |(thing, _)| thing.kind == kind)
+    }
+
+    /// Whether the stream of a consumer is reported. It is true of anything else.
+    pub(crate) fn has_stream_of(&self, thing: &Thing) -> bool {
+        thing.kind != "consumer"
+            || self.things.contains_key(&Thing { kind: "stream", path: thing.path[..2].to_vec() })
+    }
+
+    /// Whether some servers are the processes that they were before, and still run JetStream.
+    pub(crate) fn keeps_running(&self, before: &Self, names: &[SmolStr]) -> bool {
+        let mut servers = self
+            .of_kind("server")
+            .filter(|(thing, _)| names.iter().any(|name| name == thing.name()));
+        servers.all(|(thing, now)| {
+            before.things.get(thing).is_some_and(|then| then.process == now.process)
+                && now.get(server::JS_MAX_STORAGE).is_some_and(|most| most != 0)
+        })
     }
 
     fn add_rows(
@@ -158,6 +218,11 @@ impl State {
             if leads || facts.hosts.is_empty() {
                 facts.watched = Values::read(&reading.watched, &reply.row);
                 facts.numbers = Values::read(&reading.numbers, &reply.row);
+                facts.is_authoritative = leads || server.is_none_or(|it| it.cluster.is_none());
+                facts.cluster = server.and_then(|it| it.cluster.clone()).unwrap_or_default();
+                if !is_server {
+                    facts.domain = text(jetstream::DOMAIN.declared());
+                }
                 facts.version = server.and_then(|it| it.version.clone());
             }
             if is_server {

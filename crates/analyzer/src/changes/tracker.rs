@@ -22,35 +22,40 @@ pub(crate) struct Tracker {
     known: BTreeMap<usize, State>,
     /// The last change of each thing and field, so that a second collector does not report it again.
     reported: BTreeMap<(Thing, String), What>,
+    unseen: Vec<Thing>,
 }
 
 impl Tracker {
-    /// Adds the next state of a track, and returns what is new in it.
-    pub(crate) fn add(&mut self, track: usize, mut state: State) -> Vec<DatedChange> {
-        let mut changes = Vec::new();
+    /// What a track knew after its last epoch.
+    pub(crate) fn known(&self, track: usize) -> Option<&State> {
+        self.known.get(&track)
+    }
+
+    /// What is new in the next state of a track.
+    pub(crate) fn compare(&mut self, track: usize, state: &State) -> Vec<DatedChange> {
+        let changes = self.known(track).map(|before| compare(before, state)).unwrap_or_default();
+        let (unseen, mut changes): (Vec<_>, Vec<_>) =
+            changes.into_iter().partition(|change| change.what == What::NotSeen);
+        self.unseen = unseen.into_iter().take(MAX_UNSEEN).map(|change| change.thing).collect();
+        changes.retain(|change| self.is_new(change));
+        // As exact as the report, so that what belongs together has the same time.
+        let time = Timestamp::from_millisecond(state.time.as_millisecond()).unwrap_or(state.time);
+        changes.into_iter().map(|change| DatedChange { time, change }).collect()
+    }
+
+    /// Takes the state that was compared last. What it does not show may still be there, and is not new when it comes back.
+    pub(crate) fn advance(&mut self, track: usize, mut state: State) {
         if let Some(mut before) = self.known.remove(&track) {
-            // As exact as the report, so that what belongs together has the same time.
-            let time =
-                Timestamp::from_millisecond(state.time.as_millisecond()).unwrap_or(state.time);
-            let most = state.things.len() + MAX_UNSEEN;
-            for change in compare(&before, &state) {
-                if change.what == What::NotSeen {
-                    // It may still be there, and is not new when it comes back.
-                    if state.things.len() < most {
-                        state.things.extend(before.things.remove_entry(&change.thing));
-                    }
-                } else if self.is_new(&change) {
-                    changes.push(DatedChange { time, change });
-                }
-            }
+            state
+                .things
+                .extend(self.unseen.iter().filter_map(|thing| before.things.remove_entry(thing)));
             state.is_complete |= before.is_complete;
         }
         self.known.insert(track, state);
-        changes
     }
 
     fn is_new(&mut self, change: &Change) -> bool {
-        if self.known.is_empty() {
+        if self.known.len() < 2 {
             return true;
         }
         let field = match &change.what {

@@ -18,12 +18,15 @@ pub(super) fn millis(time: &str) -> i64 {
 }
 
 /// The draft of a finding, or of a part of one. Accounts and users are still known by their ids.
+#[derive(Clone)]
 pub(super) struct Episode {
     pub(super) check: &'static Check,
     pub(super) subject: Subject,
     /// The id of the finding that it becomes, unless it is merged into another episode.
     pub(super) id: String,
     pub(super) span: Span,
+    /// When its symptom began, if a trigger shows that better than its check.
+    pub(super) onset: Option<Period>,
     pub(super) merging: Merging,
     /// Its words, its kind and its relations.
     pub(super) claim: Claim,
@@ -49,6 +52,34 @@ pub(super) struct Span {
     /// The server by whose clock its times are, if they cannot be compared with the others.
     pub(super) clock: Option<String>,
 }
+
+/// When something began and ended, in milliseconds since 1970.
+#[derive(Clone, Copy)]
+pub(super) struct Period {
+    /// It had not begun at this time; `i64::MIN` if no such time is known.
+    pub(super) after: i64,
+    /// It had begun by this time.
+    pub(super) by: i64,
+    /// It was over by this time; `i64::MAX` if nothing shows an end.
+    pub(super) until: i64,
+}
+
+impl Period {
+    /// How long something that is over or out of sight is remembered as a possible cause.
+    pub(super) const MEMORY_MS: i64 = 900_000;
+
+    pub(super) const fn overlaps(self, other: Self) -> bool {
+        self.after <= other.until && other.after <= self.until
+    }
+
+    /// The earliest known time at which it may have begun.
+    pub(super) const fn began(self) -> i64 {
+        if self.after == i64::MIN { self.by } else { self.after }
+    }
+}
+
+/// The last sign of life that a check names as an onset may lie this long before the trouble.
+const ONSET_SLACK_MS: i64 = 5_000;
 
 /// What an episode has to do with those of earlier sources.
 #[derive(Clone, Copy)]
@@ -128,6 +159,7 @@ impl Episode {
             id: String::new(),
             changes: vec![Change { moment: span.opened.moment.clone(), severity, face }],
             span,
+            onset: None,
             merging: Merging::ALONE,
             first_claim: Some(Box::new(claim.clone())),
             claim,
@@ -155,6 +187,55 @@ impl Episode {
 
     pub(super) fn is_advice(&self) -> bool {
         self.check.profile().role.advises(self.worst_severity())
+    }
+
+    /// From its onset to its end. What was there from the start begins anew when it gets worse.
+    pub(super) fn period(&self) -> Period {
+        let span = &self.span;
+        let (opened, is_exact) = (span.opened_ms(), span.is_exact());
+        let until = match &span.closed {
+            Some(closed) => {
+                millis(if is_exact { closed.moment.when() } else { &closed.moment.time })
+            }
+            None if is_exact && self.claim.is_event() => span.last_seen_ms(),
+            None => i64::MAX,
+        };
+        let after = if is_exact { opened } else { span.last_good_ms().unwrap_or(i64::MIN) };
+        if let Some(onset) = self.onset {
+            return Period { until, ..onset };
+        }
+        if let Some(onset) = self.circumstances().onset.map(Timestamp::as_millisecond) {
+            return Period {
+                after: after.min(onset),
+                by: opened.min(onset + ONSET_SLACK_MS),
+                until,
+            };
+        }
+        let by = self
+            .escalation()
+            .filter(|_| after == i64::MIN)
+            .map_or(opened, |change| millis(&change.moment.time));
+        Period { after, by, until }
+    }
+
+    /// When a warning became critical.
+    fn escalation(&self) -> Option<&Change> {
+        let mut serious = self.changes.iter().filter(|change| change.severity > Severity::Info);
+        let first = serious.next()?;
+        serious.find(|change| change.severity > first.severity)
+    }
+
+    /// Whether it was there from the first epoch, which began at this time, lasts, and did not get worse.
+    pub(super) fn is_chronic(&self, start_ms: i64) -> bool {
+        let Span { opened, last_seen, closed, clock } = &self.span;
+        // Many checks need two epochs to judge.
+        let is_first_look =
+            opened.last_good.is_none() && opened.moment.epoch <= 1 && opened.moment.at.is_none();
+        let has_risen = self.onset.is_none()
+            && self.changes.first().is_some_and(|first| first.severity < self.worst_severity());
+        let was_there = is_first_look || self.period().by <= start_ms;
+        let goes_on = closed.is_none() && (!self.claim.is_event() || last_seen.epoch > 2);
+        was_there && goes_on && !has_risen && clock.is_none()
     }
 
     /// Gives it one severity from its beginning to its end.

@@ -66,6 +66,7 @@ fn episodes(
             subject: subject.clone(),
             id: digest(&[&fingerprint, (epochs.uuid)(opening).unwrap_or_default()]),
             span: Span { opened: open.opened, last_seen: open.last_seen, closed, clock: None },
+            onset: None,
             merging: Merging::ALONE,
             claim: draft.claim,
             first_claim: Some(open.first_claim),

@@ -16,6 +16,7 @@ use super::options::{Checks, Extent, Options};
 use super::overview::{Histories, Joins};
 use super::roll::{Blame, Lack, Presence, RollCall};
 use super::suspicions::Suspicions;
+use super::triggers::Recorder;
 use super::unknowns::{Cause, Unknowns};
 use crate::check::Check;
 use crate::report::{CheckTotals, Pause, Subject, is_gap};
@@ -66,6 +67,10 @@ pub(super) struct Fold<'a> {
     pub(super) names: BTreeMap<SmolStr, SmolStr>,
     pub(super) suspicions: Suspicions,
     pub(super) histories: Histories,
+    /// By track.
+    pub(super) recorders: BTreeMap<usize, Recorder>,
+    /// The start of the first epoch.
+    pub(super) start_ms: Option<i64>,
     pub(super) pauses: Vec<Pause>,
     /// How much of the system each epoch shows. Most epochs share theirs with the one before.
     pub(super) presences: Vec<Arc<Presence>>,
@@ -93,6 +98,8 @@ impl<'a> Fold<'a> {
             names: BTreeMap::new(),
             suspicions: Suspicions::default(),
             histories: Histories::default(),
+            recorders: BTreeMap::new(),
+            start_ms: None,
             pauses: Vec::new(),
             presences: Vec::new(),
             tally: (0, 0),
@@ -265,6 +272,7 @@ impl<'a> Fold<'a> {
         context: &EpochContext,
         presence: Presence,
     ) {
+        self.start_ms.get_or_insert(context.time.as_millisecond());
         self.add_presence(presence);
         self.numbers.end_epoch();
         self.measures.end_epoch(context.epoch);

@@ -9,9 +9,11 @@ use nats_hindsight_model::intake::EpochIndex;
 use rayon::ThreadPool;
 
 use super::by_subject::BySubject;
-use super::conclude::{Context, conclude};
+use super::conclude::conclude;
 use super::display::show_name;
+use super::episode::{Episode, Period};
 use super::epochs::Epochs;
+use super::figures::Sampler;
 use super::fold::Fold;
 use super::intervals::Intervals;
 use super::judge::{GENERATION, cache};
@@ -28,6 +30,7 @@ use crate::report::{
     BlindSpot, EpochRow, Finding, Headline, Problem, Report, SourceCoverage, SystemReport, rfc3339,
 };
 use crate::verdict::EpochContext;
+use nats_hindsight_checks::causes::CHANGES;
 
 /// Steps between epochs from which the usual one is taken.
 const STEPS: usize = 100;
@@ -47,6 +50,9 @@ pub struct Follower<'a> {
     count: usize,
     /// UUIDs of the epochs in which an open finding began, and of the last epoch.
     uuids: BTreeMap<usize, String>,
+    sampler: Sampler,
+    /// Reloads, edits and the like that are over, and may still turn out to be causes.
+    recent: Vec<Episode>,
 }
 
 /// A collector, whose epochs are one track.
@@ -92,6 +98,8 @@ impl<'a> Follower<'a> {
                 Request::default(),
                 Vec::new(),
             ),
+            sampler: Sampler::new(&checks, Extent::Findings, None).following_changes(false),
+            recent: Vec::new(),
             checks,
             collectors: Vec::new(),
             count: 0,
@@ -107,13 +115,13 @@ impl<'a> Follower<'a> {
         }
         self.uuids.insert(self.count, epoch.uuid.clone());
         self.count += 1;
-        let Self { pool, checks, options, cache, timeline, .. } = self;
+        let Self { pool, checks, options, cache, timeline, sampler, .. } = self;
         let row = pool.install(|| {
             let observed = observe(
                 epoch,
                 checks,
                 &options.settings,
-                (Extent::Findings, None),
+                (Extent::Findings, Some(&*sampler)),
                 &context,
                 cache,
             );
@@ -137,6 +145,7 @@ impl<'a> Follower<'a> {
                 None => {}
             }
         }
+        self.remember(&news.closed, context.time.as_millisecond());
         self.forget(context.epoch);
         news
     }
@@ -207,10 +216,12 @@ impl<'a> Follower<'a> {
         (findings, blind)
     }
 
-    fn findings(&self) -> Vec<Finding> {
-        let fold = &self.timeline.fold;
+    fn episodes(&self) -> Vec<Episode> {
         let uuid = |at: usize| self.uuids.get(&at).map(String::as_str);
-        let epochs = Epochs { count: self.count, uuid: &uuid };
+        self.timeline.fold.episodes(&Epochs { count: self.count, uuid: &uuid })
+    }
+
+    fn findings(&self) -> Vec<Finding> {
         let end = self
             .collectors
             .iter()
@@ -218,14 +229,30 @@ impl<'a> Follower<'a> {
             .max()
             .map(rfc3339)
             .unwrap_or_default();
-        let context = Context {
-            options: self.options,
-            extent: Extent::Findings,
-            range: &Range::default(),
-            names: &fold.names,
-            end: &end,
-        };
-        conclude(fold.episodes(&epochs), &mut [], &context).findings
+        let (mut episodes, range) = (self.episodes(), Range::default());
+        episodes.extend_from_slice(&self.recent);
+        let mut findings =
+            conclude(episodes, &mut [], &self.timeline.fold.context(&range, self.count, &end))
+                .findings;
+        let reported: BTreeSet<&String> = self.recent.iter().map(|episode| &episode.id).collect();
+        findings.retain(|finding| !reported.contains(&finding.id));
+        findings
+    }
+
+    /// Keeps the recent past, in which the cause of a later finding may lie.
+    fn remember(&mut self, closed: &[Finding], now_ms: i64) {
+        if closed.iter().any(|finding| CHANGES.contains(&finding.trouble)) {
+            let ended = self
+                .episodes()
+                .into_iter()
+                .filter(|it| it.span.closed.is_some() && CHANGES.contains(&it.trouble()));
+            self.recent.extend(ended);
+        }
+        let oldest = now_ms - Period::MEMORY_MS;
+        self.recent.retain(|episode| episode.period().until >= oldest);
+        for recorder in self.timeline.fold.recorders.values_mut() {
+            recorder.forget(oldest);
+        }
     }
 
     /// Drops what only a report of the whole sequence would need.

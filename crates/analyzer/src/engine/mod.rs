@@ -15,6 +15,7 @@
 //! | `measures`, `thinned` | keep the numbers that checks measure, for curves |
 //! | `figures` | keeps what the overview, the topology and the tables show of the system |
 //! | `epochs`, `logs`, `platform` | are the sources of evidence: each says what it shows as `episode`s |
+//! | `triggers` | notes what happened without being a fault: edits, rollouts, surges, cut links and planned work |
 //! | `conclude` | merges these, applies the configuration, links causes, and writes the findings |
 //! | `report`, `overview` | make the report of a system, with its headline and its story |
 //!
@@ -52,6 +53,7 @@ mod stale;
 mod suspicions;
 mod thinned;
 mod timeline;
+mod triggers;
 mod unknowns;
 
 use std::cmp::Reverse;

@@ -18,6 +18,7 @@ use super::figures::{Sample, Sampler};
 use super::options::Extent;
 use super::overview::Joins;
 use super::roll::Replies;
+use super::triggers::Contacts;
 use crate::changes::State;
 use crate::check::{Check, Opaque, Scan};
 use crate::settings::{CheckSettings, Settings};
@@ -37,6 +38,7 @@ pub(super) struct Observed {
     pub(super) sample: Option<Sample>,
     /// What is compared with the next epoch.
     pub(super) state: Option<State>,
+    pub(super) contacts: Contacts,
     /// How the requests went.
     pub(super) requests: Requests,
     /// The gaps that no server is to blame for.
@@ -116,6 +118,11 @@ pub(super) fn observe(
     let observed = Observed {
         sample: sampler.and_then(|sampler| sampler.sample(context.epoch, index, &view)),
         state: sampler.and_then(|sampler| sampler.state(index, &epoch, &view)),
+        contacts: of_most
+            .census
+            .as_ref()
+            .map(|census| Contacts::of(&view, census, epoch.complete()))
+            .unwrap_or_default(),
         outputs,
         bounds: index.bounds().map(|both| both.each_ref().map(of_bound)),
         joins: of_most,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 
-use super::episode::Episode;
+use super::episode::{Episode, Period, millis};
 use super::options::Options;
 use crate::report::{EpochRow, rfc3339, runs};
 
@@ -57,6 +57,15 @@ impl Range {
     /// The epochs that are in the range, in runs.
     pub(super) fn runs(&self, epochs: &BTreeSet<usize>) -> Vec<[usize; 2]> {
         runs(&epochs.iter().copied().filter(|epoch| self.has_epoch(*epoch)).collect())
+    }
+
+    /// Whether a trigger can be the cause of something in the range.
+    pub(super) fn reaches(&self, period: Period) -> bool {
+        self.to.as_deref().is_none_or(|to| period.by <= millis(to))
+            && self
+                .from
+                .as_deref()
+                .is_none_or(|from| period.until >= millis(from) - Period::MEMORY_MS)
     }
 
     /// Whether a finding touches the range. One that began before `--from` and lasts is reported.

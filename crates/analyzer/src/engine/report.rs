@@ -44,19 +44,17 @@ impl Fold<'_> {
         let epochs = &evidence.rows;
         let range = Range::of(self.options, epochs);
         let end = epochs.last().map_or("", |epoch| &epoch.time);
+        let logs = evidence.logs.map(|logs| Logs::new(logs, epochs, self));
         let context = Context {
-            options: self.options,
-            extent: self.extent,
-            range: &range,
-            names: &self.names,
-            end,
+            scene: logs.as_ref().and_then(Logs::aligned_scene),
+            ..self.context(&range, epochs.len(), end)
         };
         let uuid = |at: usize| epochs.get(at).map(|row| row.uuid.as_str());
         let mut episodes = self.episodes(&Epochs { count: epochs.len(), uuid: &uuid });
         places::complete(&mut episodes, &evidence.recorded);
         let mut sources: Vec<Box<dyn Source>> = Vec::new();
-        if let Some(logs) = evidence.logs {
-            sources.push(Box::new(Logs::new(logs, epochs, self)));
+        if let Some(logs) = logs {
+            sources.push(Box::new(logs));
         }
         if let Some(workloads) = evidence.workloads {
             sources.push(Box::new(Objects::new(workloads, epochs, self.options)));
@@ -65,6 +63,7 @@ impl Fold<'_> {
 
         let mut report = SystemReport {
             findings: conclusion.findings,
+            diagnosis: conclusion.diagnosis,
             coverage,
             ..self.describe(evidence, &range)
         };
@@ -87,6 +86,24 @@ impl Fold<'_> {
             &self.passed(last.unwrap_or(0)),
         );
         report
+    }
+
+    pub(super) fn context<'a>(
+        &'a self,
+        range: &'a Range,
+        epochs: usize,
+        end: &'a str,
+    ) -> Context<'a> {
+        Context {
+            options: self.options,
+            extent: self.extent,
+            range,
+            names: &self.names,
+            end,
+            start_ms: if epochs > 2 { self.start_ms } else { None },
+            recorders: &self.recorders,
+            scene: None,
+        }
     }
 
     /// What the epochs cover, and what could not be judged in them.

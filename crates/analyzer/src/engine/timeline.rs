@@ -18,7 +18,8 @@ use super::options::{Checks, Extent, Options, Request};
 use super::report::SystemEvidence;
 use super::roll::RollCall;
 use super::rounding;
-use crate::changes::{DatedChange, Tracker};
+use super::triggers::{Contacts, Step};
+use crate::changes::{DatedChange, State, Tracker};
 use crate::check::{Check, Opaque, Scan};
 use crate::pace::Pace;
 use crate::report::{EpochRow, Problem, SystemReport, rfc3339};
@@ -149,6 +150,7 @@ impl<'a> Timeline<'a> {
             joins,
             sample,
             state,
+            contacts,
             requests,
             gaps,
             replies,
@@ -170,12 +172,6 @@ impl<'a> Timeline<'a> {
         let roll = RollCall::of(replies, servers, context.time);
         let extent = self.fold.extent;
         self.fold.figures.add(sample, clusters.as_deref(), &context, extent);
-        if let Some(state) = state {
-            let changes = self.tracker.add(track, state);
-            if let Some(all) = &mut self.changes {
-                all.extend(changes);
-            }
-        }
         // Checks do not depend on each other, so they judge in parallel.
         let mut judgements: Vec<Option<Judgement>> = outputs
             .into_par_iter()
@@ -191,6 +187,9 @@ impl<'a> Timeline<'a> {
                 Some(judgement)
             })
             .collect();
+        if in_order {
+            self.follow_changes(track, state, &contacts, &context);
+        }
         if let Some(bounds) = bounds {
             self.keep_decided(&mut judgements, bounds, track, context);
         }
@@ -220,6 +219,31 @@ impl<'a> Timeline<'a> {
             collector: epoch.collector,
             complete: epoch.complete,
             digest: epoch.digest,
+        }
+    }
+
+    fn follow_changes(
+        &mut self,
+        track: usize,
+        state: Option<State>,
+        contacts: &Contacts,
+        context: &EpochContext,
+    ) {
+        let changes =
+            state.as_ref().map(|state| self.tracker.compare(track, state)).unwrap_or_default();
+        let step = Step {
+            time_ms: context.time.as_millisecond(),
+            contacts,
+            state: state.as_ref(),
+            before: self.tracker.known(track),
+            changes: &changes,
+        };
+        self.fold.recorders.entry(track).or_default().add(&step);
+        if let Some(state) = state {
+            self.tracker.advance(track, state);
+        }
+        if let Some(all) = &mut self.changes {
+            all.extend(changes);
         }
     }
 

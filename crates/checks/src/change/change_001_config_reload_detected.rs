@@ -9,10 +9,10 @@ use serde_json::{Value, json};
 use smol_str::SmolStr;
 
 use crate::check::Check;
-use crate::internal::Trouble;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, ClusterCheck, Hidden, Judged, ON_CLUSTERS, Outcome, Seen, scan_clusters};
 use crate::logged;
-use crate::report::Severity;
+use crate::report::{Sentence, Severity, Subject};
 use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
@@ -36,6 +36,29 @@ struct Loaded {
     start: Timestamp,
     at: Timestamp,
     digest: Option<SmolStr>,
+    /// The value of each of `LIMITS`, and its value before this configuration.
+    limits: [Option<i64>; LIMITS.len()],
+    limits_before: [Option<i64>; LIMITS.len()],
+}
+
+/// The limits that a reload can change and that VARZ shows, by their names in the configuration.
+const LIMITS: [(&str, &Declared); 4] = [
+    ("max_connections", server::MAX_CONNECTIONS.declared()),
+    ("max_payload", server::MAX_PAYLOAD.declared()),
+    ("max_file_store", server::JS_MAX_STORAGE.declared()),
+    ("max_memory_store", server::JS_MAX_MEMORY.declared()),
+];
+
+fn differences(loaded: &Loaded) -> Phrase {
+    let mut all = Vec::new();
+    for (((name, _), before), now) in LIMITS.iter().zip(loaded.limits_before).zip(loaded.limits) {
+        if let (Some(before), Some(now)) = (before, now)
+            && before != now
+        {
+            all.push(format!("{name} from {before} to {now}"));
+        }
+    }
+    Phrase::default().sentence(&Sentence::default().list(&all, 2, |text, one| text.text(one)))
 }
 
 impl ClusterCheck for ConfigReloadDetected {
@@ -45,6 +68,10 @@ impl ClusterCheck for ConfigReloadDetected {
         server::START.declared(),
         server::CONFIG_LOADED.declared(),
         server::CONFIG_DIGEST.declared(),
+        LIMITS[0].1,
+        LIMITS[1].1,
+        LIMITS[2].1,
+        LIMITS[3].1,
     ];
     const SINCE_BEFORE: bool = true;
 
@@ -59,8 +86,8 @@ impl ClusterCheck for ConfigReloadDetected {
         for server in servers {
             let now = Loaded::of(server)?;
             let before = past.insert(server.name().clone(), now.clone());
-            if before.is_some_and(|before| now.replaces(&before)) {
-                reloaded.push((server, now));
+            if let Some(before) = before.filter(|before| now.replaces(before)) {
+                reloaded.push((server, Loaded { limits_before: before.limits, ..now }));
             }
         }
         if reloaded.is_empty() { Ok(Outcome::Ok) } else { bad(&reloaded).into() }
@@ -76,7 +103,12 @@ fn bad(reloaded: &[(&Seen<'_, Server>, Loaded)]) -> Bad {
     let claim = Claim::new(Verb::event("reloaded"), what, step)
         .at_that_time()
         .run(Command::new("nats server request variables").flag("--name", names[0]))
-        .together("server configurations");
+        .together("server configurations")
+        .detail(differences(&reloaded[0].1))
+        .related(
+            Relation::Affects,
+            reloaded.iter().map(|(server, _)| Subject::clone(server.subject())),
+        );
     let content = |loaded: &Loaded| if loaded.digest.is_some() { "changed" } else { "not known" };
     let rows = reloaded.iter().map(|(server, now)| {
         json!({ "server": server.name(), "time": now.at.to_string(), "content": content(now) })
@@ -97,7 +129,10 @@ fn bad(reloaded: &[(&Seen<'_, Server>, Loaded)]) -> Bad {
 
 impl Loaded {
     fn of(server: &Seen<'_, Server>) -> Result<Self, Hidden> {
+        let row = server.row()?;
         Ok(Self {
+            limits: LIMITS.map(|(_, column)| row.cell(column).to_json().as_i64()),
+            limits_before: [None; LIMITS.len()],
             start: server.get(server::START)?,
             at: server.get(server::CONFIG_LOADED)?,
             digest: server.row()?.get(server::CONFIG_DIGEST).ok(),

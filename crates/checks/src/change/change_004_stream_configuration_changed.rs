@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 use crate::check::Check;
 use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, Grouped as _, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
-use crate::report::Severity;
+use crate::report::{Severity, Subject};
 use crate::verdict::{Judging, Reason};
 
 pub(super) static CHECK: Check = Check {
@@ -98,6 +98,9 @@ impl RowCheck for StreamConfigurationChanged {
         let servers = Stream::members(seen).into_iter().filter(|_| recreated);
         let claim =
             claim.related(Relation::RunsOn, servers.map(|name| seen.attendance().seat(&name)));
+        let is_tighter = changed.iter().any(|change| takes_away(change) || tightens(change));
+        let claim =
+            claim.related(Relation::Affects, is_tighter.then(|| Subject::clone(seen.subject())));
         let values = |(column, old, new): &Change<'_>| {
             (column.name.to_lowercase(), json!([old.to_json(), new.to_json()]))
         };
@@ -154,6 +157,19 @@ impl Config {
 /// Servers from 2.10 on write `"compression": "none"`, which the `nats` tool and older servers leave out.
 fn is_unset(cell: &Cell) -> bool {
     cell.is_empty() || matches!(cell, Cell::Text(text) if text == "none")
+}
+
+/// Whether the stream may refuse what it took before, without losing anything.
+fn tightens((column, _, new): &Change<'_>) -> bool {
+    let settings = [
+        stream::DISCARD.declared(),
+        stream::MAX_CONSUMERS.declared(),
+        stream::MAX_MSG_SIZE.declared(),
+        stream::SUBJECTS.declared(),
+        stream::SEALED.declared(),
+    ];
+    settings.iter().any(|setting| std::ptr::eq(*setting, *column))
+        && !matches!(new, Cell::Signed(_))
 }
 
 /// Whether messages or replicas are lost by the change. No limit is more than any limit.

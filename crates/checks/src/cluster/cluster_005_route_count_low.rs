@@ -3,6 +3,7 @@
 //! No table fits, because a missing route has no row, and pools are remembered by pair of processes, whatever
 //! their cluster is called.
 
+mod one_sided;
 mod pools;
 
 use std::collections::BTreeSet;
@@ -18,6 +19,7 @@ use nats_hindsight_snapshot::Endpoint;
 use serde_json::json;
 use smol_str::SmolStr;
 
+use self::one_sided::OneSided;
 use self::pools::{Pool, Pools};
 use crate::check::{Check, Follow, Scan};
 use crate::internal::Trouble;
@@ -49,7 +51,7 @@ struct RouteCountLow;
 impl Follow for RouteCountLow {
     type Facts = (Arc<TrackedCensus>, Pools);
     /// The clusters so far, and the pools in the epoch before.
-    type State = (ClusterTracker, Pools);
+    type State = (ClusterTracker, Pools, OneSided);
     const COLUMNS: &'static [&'static Declared] =
         &[server::POOL_SIZE.declared(), route::REMOTE_ID.declared(), route::ACCOUNT.declared()];
 
@@ -57,14 +59,29 @@ impl Follow for RouteCountLow {
         (view.census(), Pools::of(view))
     }
 
-    fn judge((tracker, before): &mut Self::State, facts: &Self::Facts, out: &mut Judging<'_>) {
+    fn judge(
+        (tracker, before, one_sided): &mut Self::State,
+        facts: &Self::Facts,
+        out: &mut Judging<'_>,
+    ) {
         let (census, pools) = facts;
         // Routes form one after the other, so a single epoch proves nothing.
         let lasting = pools.short.iter().filter(|(pair, _)| before.short.contains_key(*pair));
         let lasting: Vec<(&Pair, &Pool)> = lasting.collect();
-        judge_clusters(tracker, census, out, |one, at| match judge(one, census, &lasting, at)? {
-            Outcome::Ok => pools.ok_if_proven(&one.answered, before),
-            other => Ok(other),
+        let cut = one_sided.lasting(census, out.context.time);
+        judge_clusters(tracker, census, out, |one, at| {
+            let own: Vec<_> = cut
+                .iter()
+                .filter(|[by, _]| one.answered.contains(by))
+                .map(Pair::each_ref)
+                .collect();
+            if !own.is_empty() {
+                return bad(&own, census, at).into();
+            }
+            match judge(one, census, &lasting, at)? {
+                Outcome::Ok => pools.ok_if_proven(&one.answered, before),
+                other => Ok(other),
+            }
         });
         before.clone_from(pools);
     }
@@ -135,8 +152,11 @@ fn bad(missing: &[[&SmolStr; 2]], census: &Census, at: &Judging<'_>) -> Bad {
     let between = Phrase::from("between ").names(&pairs[0]).text(&more);
     let step =
         Phrase::from("check that the other servers can reach the cluster port of ").name(first);
-    let evidence =
-        missing.iter().flat_map(|[a, b]| [(a, b), (b, a)]).map(|(by, of)| fact(by, of, census));
+    let evidence = missing
+        .iter()
+        .flat_map(|[a, b]| [(a, b), (b, a)])
+        .filter(|(by, _)| census.routes.contains_key(**by))
+        .map(|(by, of)| fact(by, of, census));
     let claim = Claim::new(
         Verb::BE,
         if pairs.len() == 1 { "missing a route" } else { "missing routes" },
@@ -166,7 +186,9 @@ fn bad(missing: &[[&SmolStr; 2]], census: &Census, at: &Judging<'_>) -> Bad {
 }
 
 fn name(id: &SmolStr, census: &Census) -> SmolStr {
-    census.servers.get(id).map_or_else(|| id.clone(), |server| server.name.clone())
+    let listed =
+        || census.routes.values().flatten().find(|peer| peer.id == *id).map(|peer| &peer.name);
+    census.servers.get(id).map(|server| &server.name).or_else(listed).unwrap_or(id).clone()
 }
 
 /// One server does not list the other.

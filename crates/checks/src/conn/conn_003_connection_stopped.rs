@@ -40,7 +40,7 @@ pub(super) static CHECK: Check = Check {
     scan: scan_processes::<ConnectionStopped>()
         .and_logs(logged::clients::rejected)
         .finds(Trouble::ClientRejected)
-        .or_by_kind(&[("denied", Trouble::PermissionDenied)])
+        .or_by_kind(&[("denied", Trouble::PermissionDenied), ("acks_denied", Trouble::AcksDenied)])
         .marks_connections(None),
     page: include_str!("conn_003_connection_stopped.md"),
     ..ON_CLIENTS

@@ -3,8 +3,9 @@
 use nats_hindsight_model::assets::{StreamRole, effective};
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
+use crate::internal::Relation;
 use crate::kit::{Bad, Judged, Level, Open, Outcome, Seen, how_to_shrink};
-use crate::report::Severity;
+use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Suspicion, Verb};
 
@@ -73,9 +74,13 @@ impl Limit {
             (true, false) => Effect::Refuses(stream.role()?),
             (false, _) => Effect::Drops,
         };
+        let is_queue = effective::removes_acknowledged(&stream.row()?).unwrap_or(false);
+        let drained = || is_queue.then(|| Subject::clone(stream.subject()));
         Level::of(self.used, self.most)
             .measured(stream.subject(), (self.reading, self.setting), at)
-            .judge(near, open, at, |level| self.bad(&effect, level))
+            .judge(near, open, at, |level| {
+                self.bad(&effect, level).related(Relation::DrainedBy, drained())
+            })
     }
 
     fn bad(&self, effect: &Effect, level: Level) -> Bad {

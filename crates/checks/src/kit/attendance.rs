@@ -40,6 +40,8 @@ pub(crate) struct Attendance {
     pub(crate) listening: Option<Listening>,
     /// Servers in lame duck mode.
     lame_ducks: BTreeSet<SmolStr>,
+    /// Servers that answer, and say that their JetStream is disabled.
+    pub(super) without_jetstream: BTreeSet<SmolStr>,
     /// Cluster of each known server.
     clusters: BTreeMap<SmolStr, SmolStr>,
     /// The client connections of all servers that answered.
@@ -123,6 +125,9 @@ impl Attendance {
     fn note_members(&mut self, view: &View<'_>, census: &Census) {
         for (id, _, row) in view.rows::<JetStream>() {
             let name = census.servers.get(id).map(|server| &server.name);
+            if row.get(jetstream::DISABLED).unwrap_or(false) {
+                self.without_jetstream.extend(name.cloned());
+            }
             if name.is_some() && row.get(jetstream::META_LEADER).ok().as_ref() == name {
                 let members = row.below::<MetaPeer>().filter_map(|row| Member::of(&row).ok());
                 self.members.extend(members.map(|member| (member.name.clone(), member)));

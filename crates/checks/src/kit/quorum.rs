@@ -228,7 +228,7 @@ pub(crate) fn lost_quorum<T: Grouped>(
     Err(Hidden::behind_all(Reason::ServerSilent, by))
 }
 
-/// The members of a group whose servers are gone. For how long is not known.
+/// The members of a group whose servers are gone or have lost JetStream. For how long is not known.
 fn gone(
     (group, members): (&Subject, &[SmolStr]),
     attendance: &Attendance,
@@ -240,6 +240,8 @@ fn gone(
         _ => None,
     };
     let cluster = cluster.filter(|cluster| !cluster.is_empty());
-    let gone = members.iter().filter(|name| attendance.is_gone(name, cluster, at));
+    let gone = members.iter().filter(|name| {
+        attendance.is_gone(name, cluster, at) || attendance.without_jetstream.contains(*name)
+    });
     gone.map(|name| Silent { name: name.clone(), for_ms: 0 }).collect()
 }

@@ -210,7 +210,7 @@ pub(super) fn lost<T: Grouped>(
     Bad::new(Severity::Critical, claim, summary)
         .columns(Vec::new())
         .kind("lost")
-        .noting(|it| it.silent_peers = names)
+        .noting(|it| (it.silent_peers, it.is_single_replica) = (names, size == 1))
         .detail("silent", details(silent, at))
         .detail("size", size)
         .detail("needed", needed)

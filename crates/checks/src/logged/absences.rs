@@ -8,10 +8,12 @@ use nats_hindsight_model::logs::{Burst, Kind, Link, SECOND, Scene, Server};
 
 use super::ends::{self, End, How};
 use super::kit::{
-    AWAY, MINUTE, first, is_leaving, peer_of, quotes, reconnected, seen_until, waited_at_start,
+    AWAY, MINUTE, first, is_leaving, peer_of, quotes, reconnected, seat, seen_until,
+    waited_at_start,
 };
 use super::peers::Peers;
 use super::restarts::find_cause;
+use crate::internal::Relation;
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Command, Episode, Hearing, Phrase, Quote, Verb};
 
@@ -231,6 +233,9 @@ impl<'a> Absence<'a> {
         let is_late = self.is_late && end.is_none() && !is_running;
         let severity = if is_ordered || is_late { Severity::Info } else { Severity::Warning };
         let claim = self.claim(end, &witnesses, is_running).run(Command::new("nats server list"));
+        let missed_by: BTreeSet<Subject> =
+            self.witnesses.iter().map(|witness| seat(witness)).collect();
+        let claim = claim.related(Relation::MissedBy, missed_by);
         let start =
             own.zip(end.and_then(|end| end.next)).map(|(own, start)| first("start", own, start));
         let mut quotes: Vec<Quote> = end.iter().flat_map(|end| end.quotes.clone()).collect();

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use nats_hindsight_model::logs::{Burst, Kind, SECOND, Scene};
 
-use super::kit::{MINUTE, by_cluster, cluster, first};
+use super::kit::{MINUTE, by_cluster, cluster, first, seat};
+use crate::internal::Relation;
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Episode, Hearing, Phrase, Verb};
 
@@ -40,7 +41,8 @@ pub(crate) fn reloads(scene: &Scene, out: &mut Hearing<'_>) {
                 Claim::new(Verb::event("reloaded"), what, "check that the change was intended")
                     .run(Command::new("nats server list"))
                     .together("server configurations")
-                    .detail(Phrase::from(times).text(joint).names(&options));
+                    .detail(Phrase::from(times).text(joint).names(&options))
+                    .related(Relation::Affects, close.iter().map(|(server, _)| seat(server)));
             let last = close[close.len() - 1].1.first.time;
             out.tell(
                 Episode::new(

@@ -202,8 +202,17 @@ pub(crate) fn rejected(scene: &Scene, out: &mut Hearing<'_>) {
     for (server, burst) in
         scene.bursts(Kind::Permission).into_iter().filter(|(_, burst)| burst.link <= Link::Client)
     {
+        out.tell(denied(server, burst, out.settings.count(&LEAST)));
+    }
+}
+
+/// The class of a burst is the subject that no consumer works without, if that is what was denied.
+fn denied(server: &Server, burst: &Burst, least: u64) -> Episode {
+    let who = who(burst);
+    let detail = Phrase::from("Permissions Violation, ").sentence(&clients(&who));
+    if burst.class.is_empty() {
         let step = Phrase::from("compare the permissions of ")
-            .names(&who(burst))
+            .names(&who)
             .text(" with the subjects in use");
         let claim = Claim::new(
             Verb::event("denied"),
@@ -211,9 +220,17 @@ pub(crate) fn rejected(scene: &Scene, out: &mut Hearing<'_>) {
             step,
         )
         .together("operations")
-        .detail(Phrase::from("Permissions Violation, ").sentence(&clients(&who(burst))));
-        out.tell(happened((server, burst), seat(server), ("denied", Severity::Info), claim));
+        .detail(detail);
+        return happened((server, burst), seat(server), ("denied", Severity::Info), claim);
     }
+    let step =
+        Phrase::from("allow the user of ").names(&who).text(" to publish to ").name(&burst.class);
+    let claim =
+        Claim::new(Verb::event("denied"), Phrase::from("publishes to ").name(&burst.class), step)
+            .detail(detail)
+            .related(Relation::Affects, [super::kit::cluster(server)]);
+    let severity = if burst.count >= least { Severity::Warning } else { Severity::Info };
+    happened((server, burst), seat(server), ("acks_denied", severity), claim)
 }
 
 /// `SERVER_011`.

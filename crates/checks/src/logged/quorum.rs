@@ -56,7 +56,9 @@ pub(super) fn is_led(
 ) -> bool {
     let time = complaint.1.first.time;
     elected.is_some_and(|(leader, election)| {
-        let later = within(complaints, election.first.time, next.unwrap_or(i64::MAX));
+        // A leader without a quorum says so within 20 s. What it says later is another matter.
+        let until = next.unwrap_or(i64::MAX).min(time + 25 * SECOND);
+        let later = within(complaints, election.first.time, until);
         leader.name != complaint.0.name
             && leader.is_whole()
             && leader.runs[election.run].to >= time - 2 * SECOND
@@ -91,13 +93,16 @@ fn tell(scene: &Scene, kind: Kind, of_replicas: bool, out: &mut Hearing<'_>) {
                 continue;
             }
             out.tell(if of_replicas {
-                cut_off((server, burst), &lost)
+                cut_off((server, burst))
             } else {
                 let cure = within(elections, burst.last().time, i64::MAX).first().or(next);
+                // A complaint with a new leader at once is the end of an election.
+                let is_election =
+                    cure.is_some_and(|(_, cure)| cure.first.time - burst.first.time < 2 * SECOND);
                 let episode = repeated(
                     (server, burst),
                     asset(server, about),
-                    ("lost", Severity::Critical),
+                    ("lost", if is_election { Severity::Info } else { Severity::Critical }),
                     lost_quorum(&lost),
                 );
                 let seen = episode.seen;
@@ -109,16 +114,13 @@ fn tell(scene: &Scene, kind: Kind, of_replicas: bool, out: &mut Hearing<'_>) {
     }
 }
 
-fn cut_off((server, burst): Said<'_>, lost: &[Subject]) -> Episode {
+fn cut_off((server, burst): Said<'_>) -> Episode {
     let step = || Phrase::from("check the process and the routes of ").name(&server.name);
     let claim = Claim::new(Verb::HAVE, "an offline replica", step())
         .detail(Phrase::from("on ").name(&server.name))
         .afterwards(step())
         .concluded("that replica reports no quorum, and the log of the leader goes on without that")
-        .related(
-            Relation::MissingPeer,
-            lost.iter().filter(|it| it.short_name() == server.name).cloned(),
-        );
+        .related(Relation::MissingPeer, [super::kit::seat(server)]);
     let back = reconnected(server, Link::Route, burst.last().time, |_| true);
     let episode = repeated(
         (server, burst),

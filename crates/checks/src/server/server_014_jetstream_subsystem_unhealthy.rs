@@ -22,7 +22,8 @@ pub(super) static CHECK: Check = Check {
     thresholds: &[&YOUNG],
     scan: scan::<JetstreamSubsystemUnhealthy>()
         .and_logs(logged::health::jetstream)
-        .finds(Trouble::JetstreamUnhealthy),
+        .finds(Trouble::JetstreamUnhealthy)
+        .or_by_kind(&[("no_leader", Trouble::NoMetaLeader), ("behind", Trouble::NoMetaLeader)]),
     page: include_str!("server_014_jetstream_subsystem_unhealthy.md"),
     ..ON_HEALTH
 };

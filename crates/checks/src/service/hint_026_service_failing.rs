@@ -12,7 +12,7 @@ use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
 use crate::check::{Check, Follow, Scan};
-use crate::internal::Trouble;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{Bad, Grown, Judged, Outcome, Share, report};
 use crate::report::Severity;
 use crate::services::{services, views};
@@ -130,7 +130,11 @@ impl Follow for ServiceFailing {
             };
             let judged = match counted.get(view.key()) {
                 Some(now) => {
-                    match state.services.entry(view.key().clone()).or_default().judge(now, out) {
+                    match state.services.entry(view.key().clone()).or_default().judge(
+                        now,
+                        &view.key().0,
+                        out,
+                    ) {
                         Ok(Outcome::Ok) if !is_whole(&now) => Err(unheard.into()),
                         judged => judged,
                     }
@@ -167,7 +171,12 @@ impl Service {
         all
     }
 
-    fn judge(&mut self, now: &BTreeMap<Served, Counts>, at: &Judging<'_>) -> Judged {
+    fn judge(
+        &mut self,
+        now: &BTreeMap<Served, Counts>,
+        account: &SmolStr,
+        at: &Judging<'_>,
+    ) -> Judged {
         let (growth, mut judged) = (self.growth(now), Err(Reason::HistoryShort.into()));
         self.endpoints.retain(|name, _| growth.contains_key(name));
         for (name, (new, _, instance)) in growth {
@@ -195,7 +204,10 @@ impl Service {
                     .count(&SHARE)
                     .max(usual + (100 - usual) / 2 * u64::from(usual >= OFTEN));
             if is_failing && !matches!(judged, Ok(Outcome::Bad(_))) {
-                judged = failing(name, endpoint, grown).into();
+                let is_refused = endpoint.latest.1.as_deref().is_some_and(is_from_jetstream);
+                let account = is_refused.then(|| crate::subjects::account(account));
+                judged =
+                    failing(name, endpoint, grown).related(Relation::PublishesTo, account).into();
             } else if !is_failing {
                 endpoint.usual = Some(grown.percent());
                 judged = judged.or(Ok(Outcome::Ok));
@@ -204,6 +216,27 @@ impl Service {
         self.last.clone_from(now);
         judged
     }
+}
+
+/// How the server and the client libraries say that a stream did not take a message, in lower case.
+const REFUSALS: [&str; 12] = [
+    "jetstream",
+    "10077",
+    "maximum messages",
+    "maximum bytes",
+    "serviceunavailableerror",
+    "nostreamresponse",
+    "no response from stream",
+    "no stream",
+    "no responders",
+    "nats: timeout",
+    "receive ack",
+    "message size exceeds",
+];
+
+fn is_from_jetstream(error: &str) -> bool {
+    let error = error.to_lowercase();
+    REFUSALS.iter().any(|words| error.contains(words))
 }
 
 /// Percent of errors from which a service is compared with its own past, and from which that past is no excuse.

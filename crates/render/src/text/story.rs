@@ -21,7 +21,10 @@ pub(super) fn draw(canvas: &mut Canvas, system: &SystemReport) {
         canvas.labelled(0, if story.effect.is_empty() { "what" } else { "cause" }, &cause);
     }
     canvas.labelled(0, "effect", &story.effect.to_string());
+    canvas.labelled(0, "impact", &story.impact.to_string());
     canvas.labelled(0, "when", &format!("{} {}", story.began, story.at_end));
+    canvas.labelled(0, "changed", &story.changed.to_string());
+    canvas.labelled(0, "all along", &story.background.to_string());
     canvas.labelled(0, "doubt", &story.doubt.to_string());
     if story.cause.is_empty() {
         list(canvas, "good", story.good.iter().map(|good| good.says.to_string()));

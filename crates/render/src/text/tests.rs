@@ -53,6 +53,9 @@ fn finding() -> Finding {
         also_explained_by: vec![],
         first_said: None,
         role: Role::Fault,
+        root_cause: None,
+        onset: None,
+        background: false,
         trouble: Trouble::MixedVersions,
         explained_by: None,
         told_by: None,
@@ -121,6 +124,7 @@ fn system(epochs: usize) -> SystemReport {
     };
     SystemReport {
         sources: Vec::new(),
+        diagnosis: nats_hindsight_analyzer::report::Diagnosis::default(),
         platform: None,
         clock: None,
         logs: Vec::new(),

@@ -17,6 +17,8 @@ pub struct Circumstances {
     pub onset: Option<Timestamp>,
     /// The members of its Raft group that are not heard in the latest epoch.
     pub silent_peers: Vec<SmolStr>,
+    /// Whether that group has only one member.
+    pub is_single_replica: bool,
     pub gain: Option<Gain>,
     /// The reason that Kubernetes gives, such as `OOMKilled`.
     pub reason: Option<SmolStr>,

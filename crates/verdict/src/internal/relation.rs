@@ -15,6 +15,15 @@ pub enum Relation {
     LimitedBy,
     Workload,
     Implicated,
+    Cluster,
+    Peer,
+    DrainedBy,
+    PublishesTo,
+    PartOf,
+    /// The cause states this one, about the subjects that it reaches.
+    Affects,
+    /// The servers whose logs miss a server. No link follows it.
+    MissedBy,
     /// The finding of the check with this code, for [`Claim::explained_by`](crate::report::Claim::explained_by).
     FoundBy(&'static str),
 }
@@ -34,6 +43,13 @@ impl Relation {
             Self::Origin => "a stream that it mirrors or sources",
             Self::LimitedBy => "the server or account whose limit it reached",
             Self::Workload => "the Kubernetes workload of its pods",
+            Self::Cluster => "its cluster",
+            Self::Peer => "a server of its cluster",
+            Self::DrainedBy => "a consumer that has to ack its messages",
+            Self::PublishesTo => "a stream of its account, while its errors come from JetStream",
+            Self::PartOf => "planned work that is expected to have this effect",
+            Self::Affects => "something whose scope includes it",
+            Self::MissedBy => "a server that misses it",
             Self::Implicated | Self::FoundBy(_) => "a subject that its evidence names",
         }
     }

@@ -57,7 +57,7 @@ troubles! {
     StorageGrowth = "storage_growth": "At its present growth, the storage will soon be full.";
     AccountStorage = "account_storage": "An account is at or near its storage limit.";
     StorageReserved = "storage_reserved": "Streams have reserved most of the storage.";
-    JetstreamUnhealthy = "jetstream_unhealthy": "JetStream on a server is disabled or has no meta leader.";
+    JetstreamUnhealthy = "jetstream_unhealthy": "JetStream on a server is disabled or cannot write.";
     AssetsUnhealthy = "assets_unhealthy": "Streams or consumers fail the health check of a server.";
     Latency = "latency": "Connections have a high RTT.";
     RouteMissing = "route_missing": "Two servers of a cluster have no route.";
@@ -133,4 +133,22 @@ troubles! {
     StorageHotspot = "storage_hotspot": "One server is short of storage that its peers have.";
     RemoteClients = "remote_clients": "Clients are in another cluster than their data.";
     GatewayTraffic = "gateway_traffic": "Much traffic crosses gateways.";
+    NoMetaLeader = "no_meta_leader": "A server is not in contact with a meta leader.";
+    AcksDenied = "acks_denied": "Permissions deny acks or pull requests.";
+    ConsumerEdit = "consumer_edit": "A consumer was reconfigured or paused.";
+    ConsumerDeleted = "consumer_deleted": "A durable consumer was deleted.";
+    StreamDeleted = "stream_deleted": "A stream was deleted.";
+    Rollout = "rollout": "A new version of a service appeared.";
+    Elections = "elections": "A server lost the meta leadership or several others at once.";
+    MessageSurge = "message_surge": "The message rate of a stream or an account stepped up.";
+    ConnectionSurge = "connection_surge": "The rate of new connections stepped up.";
+    ApiSurge = "api_surge": "The rate of JetStream API requests stepped up.";
+    LinkCut = "link_cut": "Two servers do not hear each other, while a third hears both.";
+    ServerIsolated = "server_isolated": "A server keeps running without contact to its peers.";
+    ServerHung = "server_hung": "The process of a server stood still.";
+    ServerUnreachable = "server_unreachable": "A server was hung or isolated, and nothing shows which.";
+    RollingRestart = "rolling_restart": "Servers were restarted or upgraded one at a time.";
+    ScaleOut = "scale_out": "A server was added.";
+    ScaleIn = "scale_in": "A server was shut down and removed from the meta group.";
+    ReplicaChange = "replica_change": "The number of replicas of a stream was changed.";
 }

@@ -8,6 +8,7 @@ use serde_json::{Map, Value};
 
 use super::claim::{Certainty, Claim};
 use super::command::Invocation;
+use super::diagnosis::Root;
 use super::measure::Measure;
 use super::saved;
 use super::saved::word::{self, Word};
@@ -80,6 +81,22 @@ pub struct Finding {
     /// Ids of further findings that share the blame with it, such as the loss of a second server.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub also_explained_by: Vec<String>,
+    /// The finding or trigger at the beginning of its chain of causes.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub root_cause: Option<Root>,
+    /// The time by which its symptom had begun, if that was before it opened.
+    #[doc(hidden)]
+    #[serde(
+        default,
+        skip_serializing_if = "Option::is_none",
+        deserialize_with = "saved::exact_time"
+    )]
+    pub onset: Option<String>,
+    /// Whether it is more than info, was there all along, and did not get worse.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub background: bool,
     /// Id of the finding of another check that says the same.
     pub told_by: Option<String>,
     /// The server by whose clock its exact times are, if that clock cannot be compared with the others of the system.

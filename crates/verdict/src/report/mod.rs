@@ -12,6 +12,7 @@ mod advice;
 mod claim;
 mod command;
 mod coverage;
+mod diagnosis;
 mod digest;
 mod finding;
 mod logs;
@@ -45,6 +46,8 @@ pub use command::{Command, Invocation};
 #[doc(hidden)]
 pub use coverage::is_gap;
 pub use coverage::{BlindSpot, CheckTotals, CoverageGap, CoverageRow, Exception, Unknown, Unseen};
+#[doc(hidden)]
+pub use diagnosis::{CauseLink, Diagnosis, Precedent, Root, Trigger};
 #[doc(hidden)]
 pub use digest::digest;
 pub use digest::fingerprint;
@@ -244,6 +247,10 @@ pub struct SystemReport {
     /// The event of the headline from cause to effect, and what to do about it.
     #[serde(default)]
     pub story: Story,
+    /// What started the trouble.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub diagnosis: Diagnosis,
     /// Findings in the order in which to read them.
     #[serde(default)]
     pub events: Vec<Event>,

@@ -15,6 +15,18 @@ pub struct Story {
     pub began: Sentence,
     /// What followed from it.
     pub effect: Sentence,
+    /// What applications felt, and for how long.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Sentence::is_empty")]
+    pub impact: Sentence,
+    /// What changed shortly before it, without a link to it.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Sentence::is_empty")]
+    pub changed: Sentence,
+    /// What was wrong all along, if the event is new.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Sentence::is_empty")]
+    pub background: Sentence,
     /// What happened independently of it.
     pub also: Sentence,
     /// The state of the event at the end of the recording.

@@ -156,6 +156,12 @@ impl Subject {
         Some(Self::Stream { account, account_id, domain, cluster, stream })
     }
 
+    /// The cluster that it is or is in.
+    #[doc(hidden)]
+    pub fn cluster(&self) -> Option<Self> {
+        Some(Self::Cluster { cluster: self.named("cluster")?.into() })
+    }
+
     /// The account that it belongs to.
     #[doc(hidden)]
     pub fn account(&self) -> Option<Self> {

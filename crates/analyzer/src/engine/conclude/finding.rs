@@ -5,9 +5,9 @@ use std::cmp::Reverse;
 use nats_hindsight_model::order::Order as _;
 
 use super::Context;
-use super::link::Links;
+use super::diagnosis::Linked;
 use crate::aliases;
-use crate::engine::display::{by_ids, show_name};
+use crate::engine::display::show_name;
 use crate::engine::episode::Episode;
 use crate::engine::options::Extent;
 use crate::engine::overview::{Names, put_into_words};
@@ -18,30 +18,27 @@ const MAX_EVIDENCE: usize = 50;
 
 /// The findings, the worst first.
 pub(super) fn all(
-    mut episodes: Vec<Episode>,
-    links: &[Links],
+    episodes: Vec<Episode>,
+    links: Vec<Linked>,
+    names: &Names,
     context: &Context<'_>,
 ) -> Vec<Finding> {
-    for episode in &mut episodes {
-        show_name(&mut episode.subject, context.names);
-    }
-    let names = Names::in_claims(episodes.iter().map(|episode| (&episode.subject, &episode.claim)));
-    let ids: Vec<String> = episodes.iter().map(|episode| episode.id.clone()).collect();
     let mut findings = Vec::with_capacity(episodes.len());
     for (mut episode, links) in episodes.into_iter().zip(links) {
         let first_claim = episode.first_claim.take();
-        let finding = unworded(episode, links, &ids, context.extent);
-        findings.push(put_into_words(finding, first_claim.as_deref(), &names, context.end));
+        let mut finding = unworded(episode, links, context.extent);
+        show_name(&mut finding.subject, context.names);
+        findings.push(put_into_words(finding, first_claim.as_deref(), names, context.end));
     }
     findings.order_by(|a, b| order(a).cmp(&order(b)));
     findings
 }
 
-fn unworded(mut episode: Episode, links: &Links, ids: &[String], extent: Extent) -> Finding {
+fn unworded(mut episode: Episode, links: Linked, extent: Extent) -> Finding {
     let (check, worst_severity) = (episode.check, episode.worst_severity());
     let omitted = episode.evidence.len().saturating_sub(MAX_EVIDENCE);
     episode.evidence.truncate(MAX_EVIDENCE);
-    let mut causes = links.causes.iter().map(|at| ids[*at].clone());
+    let mut causes = links.explained_by.into_iter();
     Finding {
         code: check.code,
         slug: check.slug,
@@ -50,7 +47,7 @@ fn unworded(mut episode: Episode, links: &Links, ids: &[String], extent: Extent)
         category: check.category,
         trouble: episode.trouble(),
         role: check.profile().role,
-        fingerprint: fingerprint(check.code, &by_ids(&episode.subject)),
+        fingerprint: fingerprint(check.code, &episode.subject),
         subject: episode.subject,
         title: check.title,
         says: Sentence::default(),
@@ -64,7 +61,10 @@ fn unworded(mut episode: Episode, links: &Links, ids: &[String], extent: Extent)
         momentary: episode.claim.is_event(),
         explained_by: causes.next(),
         also_explained_by: causes.collect(),
-        told_by: links.told_by.map(|at| ids[at].clone()),
+        told_by: links.told_by,
+        root_cause: links.root,
+        onset: links.onset,
+        background: links.is_background,
         claim: episode.claim,
         clock: episode.span.clock,
         opened: episode.span.opened,

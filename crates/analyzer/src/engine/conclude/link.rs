@@ -1,150 +1,138 @@
-//! Links episodes to their causes by the table of causes, and to those that say the same.
+//! Links episodes and triggers to their causes by the table of causes, and episodes to those that say the same.
 
 use std::collections::BTreeMap;
 
-use nats_hindsight_checks::causes::LINKS;
-use nats_hindsight_verdict::internal::Relation;
+use nats_hindsight_checks::causes::{LINKS, Link};
 
-use crate::engine::episode::{Episode, millis};
+use super::node::Node;
+use crate::internal::Relation;
 use crate::report::Subject;
 
-/// How long after the end of one episode a log may tell the beginning of another that belongs to it.
-const LOGGED_APART_MS: i64 = 5_000;
+/// Most links in a chain that is followed.
+const MAX_CHAIN: usize = 16;
 
-/// The longest time until the routes to a hung server close, with the default pings.
-const STALE_MS: i64 = 120_000;
-
-/// The positions of the episodes that one episode is linked to.
-pub(super) struct Links {
-    /// Those that share the blame for it.
-    pub(super) causes: Vec<usize>,
-    /// The one of another check that stands for it.
-    pub(super) told_by: Option<usize>,
+/// Episodes and triggers with their links. Nodes are known by their positions; the episodes come first.
+pub(super) struct Graph<'a> {
+    pub(super) nodes: Vec<Node<'a>>,
+    /// For each node, those that share the blame for it.
+    pub(super) causes: Vec<Vec<Cause>>,
+    /// For each node, the episode of another check that stands for it.
+    pub(super) told_by: Vec<Option<usize>>,
+    /// The nodes that can be reached from a subject. `Same` stands for all relations that the effect knows.
+    index: BTreeMap<(Relation, Subject), Vec<usize>>,
 }
 
-struct Index<'a> {
-    episodes: &'a [Episode],
-    by_subject: BTreeMap<&'a Subject, Vec<usize>>,
+#[derive(Clone, Copy)]
+pub(super) struct Cause {
+    pub(super) node: usize,
+    pub(super) via: Relation,
 }
 
-/// The links of each episode.
-pub(super) fn all(episodes: &[Episode]) -> Vec<Links> {
-    let mut index = Index { episodes, by_subject: BTreeMap::new() };
-    for (at, episode) in episodes.iter().enumerate() {
-        index.by_subject.entry(&episode.subject).or_default().push(at);
-    }
-    let told_by: Vec<Option<usize>> =
-        episodes.iter().map(|episode| index.told_by(episode)).collect();
-    // A finding that another one stands for is in no event, so links lead to that other one.
-    let shown = |at: usize| {
-        let chain = std::iter::successors(Some(at), |at| told_by[*at]);
-        chain.take(episodes.len()).last().unwrap_or(at)
-    };
-    let links = |(at, episode): (usize, &Episode)| {
-        let mut causes = Vec::new();
-        for cause in index.causes(episode).into_iter().map(shown) {
-            if cause != at && !causes.contains(&cause) {
-                causes.push(cause);
+impl<'a> Graph<'a> {
+    pub(super) fn of(nodes: Vec<Node<'a>>) -> Self {
+        let mut index: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        for (at, node) in nodes.iter().enumerate() {
+            for key in node.keys_as_cause() {
+                index.entry(key).or_default().push(at);
             }
         }
-        Links { causes, told_by: told_by[at].map(shown) }
-    };
-    episodes.iter().enumerate().map(links).collect()
-}
+        let mut graph =
+            Self { causes: vec![Vec::new(); nodes.len()], told_by: Vec::new(), nodes, index };
+        graph.told_by = graph.nodes.iter().map(|node| graph.says_the_same(node)).collect();
+        graph.told_by = graph.told_by.iter().map(|told| told.map(|at| graph.shown(at))).collect();
+        for at in 0..graph.nodes.len() {
+            graph.causes[at] = graph.find_causes(at);
+        }
+        graph
+    }
 
-impl Index<'_> {
-    /// The last episode about a subject that lasted at the same time as another one.
-    fn beside(
-        &self,
-        episode: &Episode,
-        subject: &Subject,
-        is_wanted: &dyn Fn(&Episode) -> bool,
-    ) -> Option<usize> {
-        let candidates = self.by_subject.get(subject)?.iter().copied().filter(|at| {
-            let other = &self.episodes[*at];
-            is_wanted(other) && other.id != episode.id && overlap(episode, other)
-        });
+    /// A finding that another one stands for is in no event, so links lead to that other one.
+    fn shown(&self, at: usize) -> usize {
+        std::iter::successors(Some(at), |at| self.told_by[*at]).take(MAX_CHAIN).last().unwrap_or(at)
+    }
+
+    /// A node, its first cause, and so on up to its root.
+    pub(super) fn chain(&self, at: usize) -> impl Iterator<Item = usize> {
+        std::iter::successors(Some(at), |at| Some(self.causes[*at].first()?.node)).take(MAX_CHAIN)
+    }
+
+    pub(super) fn root(&self, at: usize) -> usize {
+        self.chain(at).last().unwrap_or(at)
+    }
+
+    /// The latest wanted node under a key. A finding says more than a trigger, and a stream more than its account.
+    fn best(&self, key: &(Relation, Subject), is_wanted: &dyn Fn(usize) -> bool) -> Option<usize> {
+        let candidates = self.index.get(key)?.iter().copied().filter(|at| is_wanted(*at));
         candidates.max_by_key(|at| {
-            let opened = &self.episodes[*at].span.opened.moment;
-            (opened.epoch, &opened.at)
+            let node = &self.nodes[*at];
+            (
+                node.episode.is_some(),
+                !matches!(node.subjects, [Subject::Account { .. }]),
+                node.period.by,
+            )
         })
     }
 
-    fn told_by(&self, episode: &Episode) -> Option<usize> {
+    fn says_the_same(&self, node: &Node<'_>) -> Option<usize> {
+        let episode = node.episode?;
         let of_check = |code: &&str| {
-            self.beside(episode, &episode.subject, &|other| other.check.code == *code)
+            let is_wanted = |at: usize| {
+                self.nodes[at].is_found_by(code)
+                    && self.nodes[at].id != node.id
+                    && self.nodes[at].overlaps(node)
+            };
+            self.best(&(Relation::Same, episode.subject.clone()), &is_wanted)
         };
         // The milder finding may outlast the severe one, and then it has to be seen.
         let outlasts = |at: &usize| {
-            self.episodes[*at].span.last_seen.epoch >= episode.span.last_seen.epoch
+            self.nodes[*at]
+                .episode
+                .is_some_and(|other| other.span.last_seen.epoch >= episode.span.last_seen.epoch)
                 || (episode.claim.is_event() && episode.span.is_exact())
         };
         let always = episode.check.told_by().iter().find_map(of_check);
         always.or_else(|| episode.claim.told_by().iter().filter_map(of_check).find(outlasts))
     }
 
-    fn causes(&self, effect: &Episode) -> Vec<usize> {
-        let find = |via: Relation, is_cause: &dyn Fn(&Episode) -> bool| -> Vec<usize> {
-            // Advice goes with what would be acted on first, whichever was seen first.
-            let is_wanted = |other: &Episode| {
-                is_cause(other) && (effect.is_advice() || !is_later(other, effect))
-            };
-            related(effect, via)
-                .iter()
-                .filter_map(|subject| self.beside(effect, subject, &is_wanted))
-                .collect()
+    fn find_causes(&self, at: usize) -> Vec<Cause> {
+        let effect = &self.nodes[at];
+        let named =
+            effect.claim.circumstances().related.iter().filter_map(|(via, _)| match via {
+                Relation::FoundBy(code) => Some(self.find(at, *via, &|cause| {
+                    cause.is_found_by(code) && cause.may_cause(effect, None)
+                })),
+                _ => None,
+            });
+        let by_link = |link: &'static Link| {
+            link.causes.iter().map(move |class| {
+                self.find(at, link.via, &|cause| {
+                    cause.trouble == *class && cause.may_cause(effect, link.within_ms)
+                })
+            })
         };
-        let named = effect.circumstances().related.iter().filter_map(|(via, _)| match via {
-            Relation::FoundBy(code) => Some(find(*via, &|other| other.check.code == *code)),
-            _ => None,
-        });
-        let links = LINKS.iter().filter(|link| link.leads_to(effect.trouble()));
-        let listed = links.flat_map(|link| {
-            link.causes.iter().map(|class| find(link.via, &|other| other.trouble() == *class))
-        });
+        let listed = LINKS.iter().filter(|link| link.leads_to(effect.trouble)).flat_map(by_link);
         named.chain(listed).find(|causes| !causes.is_empty()).unwrap_or_default()
     }
-}
 
-/// The subjects in one relation to that of an episode. Some follow from the subject, and checks state the others.
-fn related(episode: &Episode, relation: Relation) -> Vec<Subject> {
-    match relation {
-        Relation::Same => vec![episode.subject.clone()],
-        Relation::Stream => episode.subject.stream().into_iter().collect(),
-        Relation::Account => episode.subject.account().into_iter().collect(),
-        stated => episode.circumstances().related_by(stated).cloned().collect(),
-    }
-}
-
-/// Whether a supposed cause was still good when its effect had begun.
-fn is_later(cause: &Episode, effect: &Episode) -> bool {
-    let (cause, effect) = (&cause.span.opened, &effect.span.opened.moment);
-    if let (Some(cause), Some(effect)) = (&cause.moment.at, &effect.at) {
-        // Peers log a hang only when their routes go stale.
-        return millis(cause) - millis(effect) > STALE_MS;
-    }
-    cause.last_good.as_ref().is_some_and(|good| good.epoch >= effect.epoch)
-}
-
-fn overlap(a: &Episode, b: &Episode) -> bool {
-    if a.span.is_exact() || b.span.is_exact() {
-        return a.span.clock == b.span.clock
-            && earliest_ms(a) <= latest_ms(b)
-            && earliest_ms(b) <= latest_ms(a);
-    }
-    let first = |it: &Episode| it.span.opened.last_good.as_ref().map_or(0, |good| good.epoch);
-    let last = |it: &Episode| it.span.closed.as_ref().map_or(usize::MAX, |end| end.moment.epoch);
-    first(a) <= last(b) && first(b) <= last(a)
-}
-
-fn earliest_ms(Episode { span, .. }: &Episode) -> i64 {
-    span.opened.moment.at.as_deref().map(millis).or(span.last_good_ms()).unwrap_or(i64::MIN)
-}
-
-fn latest_ms(Episode { span, claim, .. }: &Episode) -> i64 {
-    match span.closed_ms() {
-        Some(end) => end + LOGGED_APART_MS,
-        None if claim.is_event() && span.is_exact() => span.last_seen_ms() + LOGGED_APART_MS,
-        None => i64::MAX,
+    fn find(
+        &self,
+        effect: usize,
+        via: Relation,
+        is_cause: &dyn Fn(&Node<'_>) -> bool,
+    ) -> Vec<Cause> {
+        let is_wanted = |at: usize| {
+            is_cause(&self.nodes[at])
+                && at != effect
+                && self.chain(self.shown(at)).all(|up| up != effect)
+        };
+        let mut causes: Vec<Cause> = Vec::new();
+        for key in self.nodes[effect].keys_as_effect(via) {
+            if let Some(node) = self.best(&key, &is_wanted).map(|at| self.shown(at))
+                && causes.iter().all(|it| it.node != node)
+            {
+                causes.push(Cause { node, via });
+            }
+        }
+        causes
     }
 }

@@ -2,13 +2,15 @@
 //!
 //! ```text
 //! epochs ──┐
-//! logs ────┼─► episodes ─► merge ─► policy ─► link ─► findings
+//! logs ────┼─► episodes ─► merge ─► triggers ─► policy ─► link ─► findings
 //! objects ─┘
 //! ```
 
+mod diagnosis;
 mod finding;
 mod link;
 mod merge;
+mod node;
 mod policy;
 
 use std::collections::BTreeMap;
@@ -17,10 +19,17 @@ pub(super) use merge::Episodes;
 pub(super) use policy::{Acceptance, Policy};
 use smol_str::SmolStr;
 
+use super::display::show_name;
 use super::episode::Episode;
 use super::options::{Extent, Options};
+use super::overview::Names;
 use super::range::Range;
-use crate::report::{Exception, Finding, SystemReport};
+use super::triggers::{self, Recorder};
+use crate::report::{Diagnosis, Exception, Finding, SystemReport};
+use diagnosis::Reader;
+use link::Graph;
+use nats_hindsight_model::logs::Scene;
+use node::Node;
 
 /// A kind of evidence that has times of its own. State that was sampled becomes epochs instead.
 pub(super) trait Source {
@@ -45,6 +54,11 @@ pub(super) struct Context<'a> {
     pub(super) names: &'a BTreeMap<SmolStr, SmolStr>,
     /// The time of the last epoch.
     pub(super) end: &'a str,
+    /// The time of the first epoch, if there are enough of them to tell what is new.
+    pub(super) start_ms: Option<i64>,
+    pub(super) recorders: &'a BTreeMap<usize, Recorder>,
+    /// The logs whose times can be compared with those of the epochs.
+    pub(super) scene: Option<&'a Scene>,
 }
 
 pub(super) struct Conclusion {
@@ -52,6 +66,7 @@ pub(super) struct Conclusion {
     pub(super) findings: Vec<Finding>,
     /// The episodes that the configuration accepts.
     pub(super) exceptions: Vec<Exception>,
+    pub(super) diagnosis: Diagnosis,
 }
 
 /// Merges what the epochs and the other sources show, applies the configuration, and links causes.
@@ -78,10 +93,21 @@ pub(super) fn conclude(
         known.extend(source.complete(own));
     }
     let mut episodes = known.into_all();
+    let mut triggers = triggers::conclude(context.recorders, context.scene, &mut episodes);
+    triggers.retain(|trigger| context.range.reaches(trigger.period));
     episodes.retain(|episode| context.range.touches(episode));
     for episode in &mut episodes {
         policy.apply(episode);
     }
-    let links = link::all(&episodes);
-    Conclusion { findings: finding::all(episodes, &links, context), exceptions }
+    let mut shown: Vec<_> = episodes.iter().map(|episode| episode.subject.clone()).collect();
+    for subject in &mut shown {
+        show_name(subject, context.names);
+    }
+    let names = Names::in_claims(shown.iter().zip(episodes.iter().map(|episode| &episode.claim)));
+    let nodes = episodes.iter().map(|episode| Node::of_episode(episode, context.start_ms));
+    let graph = Graph::of(nodes.chain(triggers.iter().map(Node::of_trigger)).collect());
+    let reader = Reader::new(&graph, context, &names);
+    let (links, diagnosis) =
+        ((0..episodes.len()).map(|at| reader.linked(at)).collect(), reader.diagnosis());
+    Conclusion { findings: finding::all(episodes, links, &names, context), exceptions, diagnosis }
 }

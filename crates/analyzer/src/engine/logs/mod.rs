@@ -17,7 +17,7 @@ mod verdicts;
 use std::collections::BTreeMap;
 
 pub(super) use axis::slices;
-use nats_hindsight_model::logs::{Clock, SystemLogs};
+use nats_hindsight_model::logs::{Clock, Scene, SystemLogs};
 
 use super::conclude::{Context, Episodes, Source};
 use super::episode::Episode;
@@ -40,6 +40,10 @@ pub(super) struct Logs<'a> {
 }
 
 impl<'a> Logs<'a> {
+    pub(super) fn aligned_scene(&self) -> Option<&'a Scene> {
+        self.logs.scenes.iter().find(|scene| self.axis.has(scene))
+    }
+
     pub(super) fn new(logs: &'a SystemLogs, epochs: &[EpochRow], fold: &'a Fold<'a>) -> Self {
         Self {
             logs,

@@ -25,8 +25,11 @@ struct Rows<'a> {
 pub(super) fn events(findings: &[Finding], names: &Names, passed: &Passed) -> Vec<Event> {
     let series = series(findings);
     let (events, advised) = by_cause(&series);
-    let (alone, joined): (Vec<_>, Vec<_>) =
-        events.into_iter().partition(|rows| rows.causes.len() == 1 && rows.effects.is_empty());
+    let (alone, joined): (Vec<_>, Vec<_>) = events.into_iter().partition(|rows| {
+        rows.causes.len() == 1
+            && rows.effects.is_empty()
+            && rows.causes.values().all(|row| row.last().root_cause.is_none())
+    });
     let alone = alone.into_iter().flat_map(|rows| rows.causes.into_values());
     let alone = Row::fold(alone.collect(), APART).into_iter().map(|row| (vec![row], Vec::new()));
     let joined = joined.into_iter().map(|Rows { causes, effects }| {
@@ -38,9 +41,9 @@ pub(super) fn events(findings: &[Finding], names: &Names, passed: &Passed) -> Ve
     let mut events: Vec<Event> =
         alone.chain(joined).filter_map(|(causes, effects)| event(causes, effects, names)).collect();
     events.extend(advice::events(advised, names, passed));
-    let roles: BTreeMap<&str, Role> =
-        findings.iter().map(|finding| (finding.code, finding.role)).into_map();
-    events.order_by(|a, b| order(a, &roles).cmp(&order(b, &roles)));
+    let by_id: BTreeMap<&str, &Finding> =
+        findings.iter().map(|finding| (finding.id.as_str(), finding)).into_map();
+    events.sort_by_cached_key(|event| order(event, &by_id));
     events
 }
 
@@ -59,10 +62,13 @@ fn by_cause<'a>(series: &'a [Series<'a>]) -> (Vec<Rows<'a>>, Vec<Asset<'a>>) {
     let advised = advised(series, &causes, &is_cause);
     let is_advised: BTreeSet<usize> = advised.values().flatten().copied().collect();
     let others = || series.iter().enumerate().filter(|(at, _)| !is_advised.contains(at));
-    let mut nodes = BTreeMap::new();
+    let (mut nodes, mut roots) = (BTreeMap::new(), BTreeMap::new());
     for (at, one) in others() {
         if let Some(node) = &one.last().claim.circumstances().lost_node {
             groups.join(at, *nodes.entry(node).or_insert(at));
+        }
+        if let Some(root) = one.0.iter().rev().find_map(|finding| finding.root_cause.as_ref()) {
+            groups.join(at, *roots.entry(&root.id).or_insert(at));
         }
         if !is_cause[at] {
             causes[at].iter().for_each(|cause| groups.join(at, *cause));
@@ -166,9 +172,9 @@ pub(super) fn event<'a>(
     })
 }
 
-/// The worst first; among equals what lasts, lost data, what had the most effects, and then what began last. The risks
+/// The worst first; among equals what is new, what lasts, lost data, what had the most effects, and then what began last. The risks
 /// of a release come after all other warnings, and advice comes last, by its gain.
-fn order<'a>(event: &'a Event, roles: &BTreeMap<&str, Role>) -> impl Ord + use<'a> {
+fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>) -> impl Ord + use<> {
     let serious = || event.lines.iter().filter(|line| line.severity > Severity::Info);
     let newest = event.lines.iter().map(|line| line.since.epoch).max();
     let advice = event.lines.iter().all(is_advice);
@@ -177,10 +183,18 @@ fn order<'a>(event: &'a Event, roles: &BTreeMap<&str, Role>) -> impl Ord + use<'
         .first()
         .filter(|_| advice)
         .and_then(|line| advice::worth(line.advice.as_ref()?));
-    let has_happened = serious().any(|line| !roles[line.code].is_risk());
-    let is_loss = serious().any(|line| roles[line.code] == Role::DataLoss);
-    let weight = (has_happened, weight(event), is_loss, gain, serious().count(), newest);
-    (advice, Reverse(weight), &event.root)
+    let all = || event.rows.iter().flatten().filter_map(|id| by_id.get(id.as_str()));
+    let problems = || all().filter(|finding| finding.weight() > Severity::Info);
+    let (severity, lasts) = weight(event);
+    let has_happened = problems().any(|finding| !finding.role.is_risk());
+    let is_new = if severity > Severity::Info {
+        problems().any(|finding| !finding.background)
+    } else {
+        !advice && all().any(|finding| finding.root_cause.is_some())
+    };
+    let is_loss = problems().any(|finding| finding.role == Role::DataLoss);
+    let weight = (has_happened, severity, is_new, lasts, is_loss, gain, serious().count(), newest);
+    (advice, Reverse(weight), event.root.clone())
 }
 
 /// The worst severity of an event, and whether something that severe may still last.

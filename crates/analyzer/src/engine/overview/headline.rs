@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::caveat::{Caveat, joined};
 use super::events::{are_mild, is_advice};
-use super::told::{Told, lasts};
+use super::told::{Told, lasts, leading};
 use super::{logs, not_seen, since, totals};
 use crate::report::{
     Certainty, Finding, Headline, Line, Mark, Sentence, Severity, Story, Subject, SystemReport,
@@ -73,13 +73,28 @@ fn with_lead(
     is_healthy: bool,
 ) -> Sentence {
     // The caveat says more of a hung server than its finding does without the detail.
-    if lead.severity > Severity::Info && lead.findings().all(|finding| of_input.tells(finding)) {
+    if lead.severity > Severity::Info
+        && lead.trigger.is_none()
+        && lead.findings().all(|finding| of_input.tells(finding))
+    {
         return joined(of_input.sentences(&[]), before);
     }
-    let says = lead.sentence().capitalized().text(".");
+    let says = match leading(events).filter(|news| !std::ptr::eq(*news, lead)) {
+        Some(news) => news.sentence().capitalized().text(". As before, ").then(&lead.sentence()),
+        None => lead.sentence_after_change().capitalized(),
+    }
+    .text(".");
     let named =
         lead.origin().into_iter().filter(|finding| of_input.names(finding)).map(|it| &it.subject);
     let mut said: Vec<&Subject> = named.chain(lead.offline.iter().copied()).collect();
+    // A server behind a cut link is not missing.
+    said.extend(
+        lead.trigger
+            .filter(|it| it.until.is_none())
+            .into_iter()
+            .flat_map(|it| &it.what.subjects)
+            .filter(|it| matches!(it, Subject::Server { .. }) && of_input.misses(it)),
+    );
     let names_server = !said.is_empty();
     // That a server is not included says less than that its peers report it as offline.
     said.extend(events.iter().flat_map(|event| &event.offline).filter(|it| !of_input.misses(it)));
@@ -163,7 +178,9 @@ fn also(events: &[Told<'_>], report: &SystemReport, of_input: &Caveat, is_clear:
         return suggestions(events);
     };
     let counts = |event: &&Told<'_>| {
-        !event.is_advice && (event.severity > Severity::Info || lead.severity == Severity::Info)
+        !event.is_advice
+            && (lead.is_background() || !event.is_background())
+            && (event.severity > Severity::Info || lead.severity == Severity::Info)
     };
     let is_in_caveat = |event: &&Told<'_>| event.findings().all(|finding| of_input.names(finding));
     let mut others: Vec<&Told<'_>> =
@@ -228,5 +245,9 @@ pub(super) fn sure(lead: &Told<'_>) -> Option<Certainty> {
         let levels = ["in_part", "concluded"];
         levels.iter().position(|level| *level == finding.sure.level).unwrap_or(levels.len())
     };
-    lead.origin().into_iter().min_by_key(rank).map(|finding| finding.sure.clone())
+    lead.origin()
+        .into_iter()
+        .chain(lead.earliest())
+        .min_by_key(rank)
+        .map(|finding| finding.sure.clone())
 }

@@ -5,16 +5,18 @@
 //! | `says`, `steps`, `names` | put the claim of each finding into words and commands |
 //! | `events`, `rows` | group linked findings into events |
 //! | `advice` | folds what could be better into a few rows, each with its gain |
-//! | `told`, `since` | make the clauses and the times of an event |
+//! | `told`, `chain`, `since`, `impact` | make the clauses, the times and the impact of an event |
 //! | `story`, `plan`, `good` | tell the worst event with its steps, or what looks good |
 //! | `headline`, `caveat`, `unread`, `not_seen`, `logs`, `range`, `totals` | say what to know first, and what the input lacks |
 
 mod advice;
 mod caveat;
+mod chain;
 mod events;
 mod good;
 mod headline;
 mod histories;
+mod impact;
 mod logs;
 mod names;
 mod not_seen;
@@ -45,9 +47,11 @@ pub(super) fn complete(report: &mut SystemReport, caveat: &Caveat, passed: &Pass
     let names =
         Names::in_claims(report.findings.iter().map(|finding| (&finding.subject, &finding.claim)));
     report.events = events::events(&report.findings, &names, passed);
-    let events = Told::all(report, &names, &|server| caveat.misses(server));
+    let chains = chain::Chains::of(&report.diagnosis);
+    let events = Told::all(report, &chains, &names, &|server| caveat.misses(server));
     let story = story::story(report, &events, caveat);
     let headline = headline::headline(report, &events, &story, caveat);
+    report.diagnosis.root = told::leading(&events).and_then(Told::root);
     (report.story, report.headline) = (story, headline);
     range::limit_headline(report);
 }

@@ -1,5 +1,7 @@
 //! The steps of the story. The first is about the event of the headline, and its command only reads.
 
+use nats_hindsight_checks::causes::how_to_revert;
+
 use super::caveat::Caveat;
 use super::says::subjects;
 use super::steps;
@@ -26,7 +28,7 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
         let own = all.len();
         all.extend(urgent.into_iter().take(STEPS).filter_map(|event| named_step(event, report)));
         // A later step follows those of its own event, or it would be read as one of another.
-        if all.len() < STEPS {
+        if all.len() < STEPS && root_step(lead).is_none() {
             all.splice(own..own, further_steps(lead, end));
         }
         all.extend(over.into_iter().take(STEPS).filter_map(|event| named_step(event, report)));
@@ -81,6 +83,16 @@ fn first_steps(event: &Told<'_>, report: &SystemReport) -> Vec<Step> {
     if let Some(step) = known.and_then(|finding| step(event, &[finding], 0, end)) {
         return vec![step];
     }
+    if let Some(first) = root_step(event) {
+        let next = event.first_effect().and_then(|clause| step(event, &clause.findings, 0, end));
+        return [first].into_iter().chain(next).collect();
+    }
+    if let [cause] = event.causes.as_slice()
+        && cause.first().momentary
+        && cause.first().claim.has_cause()
+    {
+        return step(event, &cause.findings, 0, end).into_iter().collect();
+    }
     let causes = lasting(&event.causes);
     if !causes.is_empty() {
         return causes;
@@ -94,6 +106,18 @@ fn first_steps(event: &Told<'_>, report: &SystemReport) -> Vec<Step> {
         lasting(&event.effects).into_iter().next().or_else(|| look_again(event, &unseen, report));
     let over = event.causes.iter().map(|clause| those(clause, |finding| !is_unseen(finding)));
     left.into_iter().chain(over.filter_map(|findings| step(event, &findings, 0, end))).collect()
+}
+
+/// The first step for an event that began with a trigger or a change. Planned work needs none itself.
+fn root_step(event: &Told<'_>) -> Option<Step> {
+    let first = event.findings().next()?;
+    let (says, run) = match event.trigger {
+        Some(trigger) if trigger.planned => return None,
+        Some(trigger) => (trigger.step.clone(), trigger.command.clone()),
+        None if event.effects.is_empty() => return None,
+        None => (how_to_revert(first.trouble)?.into(), command(first, 0)),
+    };
+    Some(Step { says, run, finding: Some(first.id.clone()) })
 }
 
 /// The later steps of what lasts. They may change the system.

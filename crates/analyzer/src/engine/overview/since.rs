@@ -6,7 +6,7 @@ use super::caveat::joined;
 use super::names::Names;
 use super::says::subjects;
 use super::told::{Told, lasts};
-use crate::report::{Finding, Moment, Sentence, Subject, rfc3339};
+use crate::report::{Finding, Moment, Sentence, Subject, Trigger, rfc3339};
 use crate::words::{is_unknown, second_beside};
 
 /// Most times that are named; further findings are counted.
@@ -17,13 +17,25 @@ pub(super) fn since(event: &Told<'_>, end: &str) -> Sentence {
     if event.origin().iter().all(|finding| is_unknown(finding.opened.moment.when())) {
         return "unknown: the input does not say when it was made".into();
     }
-    let began = began(&event.earliest(), event.names, end);
+    let began = event
+        .trigger
+        .map_or_else(|| began(&event.earliest(), event.names, end), |it| of_trigger(it, end));
     match End::of(event, end) {
         End { lasts: lasting, .. } if !lasting.is_empty() => began
             .text(&format!("; still so at the end, {}", second_beside(latest(&lasting, end), end))),
         End { unseen, .. } if !unseen.is_empty() => began.text("; ").text(&last_seen(&unseen, end)),
         End { over, .. } if !over.is_empty() => began.text("; ").text(&over_by(&over, end)),
         _ => began,
+    }
+}
+
+pub(super) fn of_trigger(trigger: &Trigger, end: &str) -> Sentence {
+    let by = second_beside(&trigger.by, end);
+    match &trigger.after {
+        Some(after) if *after < trigger.by => {
+            format!("between {} and {by}", second_beside(after, end)).into()
+        }
+        _ => format!("at or before {by}").into(),
     }
 }
 
@@ -40,8 +52,14 @@ pub(super) fn began(findings: &[&Finding], names: &Names, end: &str) -> Sentence
             }
             _ if finding.opened.moment.at.is_some() => format!("at {first}"),
             // A check that needs a window reports later than it began.
-            _ if let Some(since) = finding.claim.circumstances().onset => {
-                format!("at or before {}", second_beside(&rfc3339(since), end))
+            _ if let Some(since) = finding
+                .claim
+                .circumstances()
+                .onset
+                .map(rfc3339)
+                .or_else(|| finding.onset.clone()) =>
+            {
+                format!("at or before {}", second_beside(&since, end))
             }
             Some(good) => format!("between {} and {first}", second_beside(&good.time, end)),
             None => format!("at or before {first}"),
@@ -67,6 +85,10 @@ pub(super) fn began(findings: &[&Finding], names: &Names, end: &str) -> Sentence
 
 /// The state of an event in the last epoch, in whole sentences. It is empty if there is nothing to add to how it began.
 pub(super) fn at_end(event: &Told<'_>, end: &str) -> Sentence {
+    if event.trigger.is_some_and(|trigger| trigger.until.is_none()) && !event.findings().any(lasts)
+    {
+        return "Nothing shows that it ended.".into();
+    }
     let End { lasts: lasting, unseen, mut over } = End::of(event, end);
     // Where a cause is over and its effects are not, those that ended with it add nothing.
     let origin: BTreeSet<&str> = event.origin().iter().map(|cause| cause.id.as_str()).collect();

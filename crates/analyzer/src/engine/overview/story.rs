@@ -3,11 +3,12 @@
 
 use super::caveat::{Caveat, joined};
 use super::events::are_mild;
-use super::says::sources;
-use super::told::{Clause, Told};
-use super::{good, headline, plan, since};
-use crate::report::{Finding, Sentence, Severity, Story, SystemReport};
-use crate::words::{count, is_unknown};
+use super::says::{sources, with_detail};
+use super::told::{Clause, Told, after, leading};
+use super::{good, headline, impact, plan, since};
+use crate::report::{Finding, Sentence, Severity, Story, SystemReport, Trigger};
+use crate::words::{count, is_unknown, second_beside};
+use nats_hindsight_checks::causes::CHANGES;
 
 /// Most causes, and most effects, that get a sentence.
 const CLAUSES: usize = 3;
@@ -29,14 +30,30 @@ pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
         report.overview.notes.clone()
     };
     let story = Story { good, notes, steps, ..Story::default() };
-    let Some((lead, rest)) = events.split_first().filter(|(lead, _)| !lead.is_advice) else {
-        return story;
-    };
+    let Some(lead) = leading(events) else { return Story { changed: routine(report), ..story } };
+    let others = events
+        .iter()
+        .filter(|event| event.severity > Severity::Info && !std::ptr::eq(*event, lead));
+    let (chronic, rest): (Vec<_>, Vec<_>) =
+        others.partition(|event| event.is_background() && !lead.is_background());
+    let trigger = lead.trigger.map(|it| with_detail(it.what.says.capitalized(), &it.detail));
     Story {
-        cause: lead.offline_clause().map_or_else(|| sentences(&lead.causes), |it| it.text(".")),
-        began: began(lead, report),
-        effect: sentences(&lead.effects),
-        also: also(rest),
+        cause: trigger
+            .or_else(|| lead.offline_clause())
+            .map_or_else(|| sentences(&lead.causes, &[]), |it| it.text(".")),
+        began: lead.trigger.map_or_else(
+            || began(lead, report),
+            |it| Sentence::from("It began ").then(&since::of_trigger(it, report.end())).text("."),
+        ),
+        impact: impact::impact(lead),
+        changed: if lead.is_background() { routine(report) } else { precedents(lead) },
+        background: if events[0].is_background() {
+            Sentence::default()
+        } else {
+            background(&chronic)
+        },
+        effect: sentences(&lead.effects, &lead.causes),
+        also: also(&rest),
         at_end: since::at_end(lead, report.end()),
         doubt: doubt(lead),
         sources: sources(lead.findings().flat_map(|finding| &finding.evidence)),
@@ -64,9 +81,21 @@ fn began(lead: &Told<'_>, report: &SystemReport) -> Sentence {
     when.text(".")
 }
 
-/// One sentence for each of the first clauses. The findings of the others are counted.
-fn sentences(clauses: &[Clause<'_>]) -> Sentence {
-    let told = clauses.iter().take(CLAUSES).map(|clause| clause.long().capitalized().text("."));
+/// One sentence for each of the first clauses. The findings of the others are counted, and a detail of their
+/// `causes` is not repeated.
+fn sentences(clauses: &[Clause<'_>], causes: &[Clause<'_>]) -> Sentence {
+    let detail =
+        |clause: &Clause<'_>| clause.first().claim.detail_about(&Sentence::default(), false);
+    let words = |clause: &Clause<'_>| {
+        if clause.first().claim.has_cause()
+            && causes.iter().any(|cause| detail(cause) == detail(clause))
+        {
+            clause.short()
+        } else {
+            clause.long()
+        }
+    };
+    let told = clauses.iter().take(CLAUSES).map(|clause| words(clause).capitalized().text("."));
     let told = told.fold(Sentence::default(), |all, next| joined(all, &next));
     match clauses.iter().skip(CLAUSES).map(|clause| clause.findings.len()).sum() {
         0 => told,
@@ -77,13 +106,43 @@ fn sentences(clauses: &[Clause<'_>]) -> Sentence {
     }
 }
 
-fn also(events: &[Told<'_>]) -> Sentence {
-    let serious = events.iter().filter(|event| event.severity > Severity::Info);
-    let told = serious.take(OTHERS).map(|event| event.sentence().capitalized().text("."));
+fn precedents(lead: &Told<'_>) -> Sentence {
+    let all: Vec<Sentence> = lead.precedents().into_iter().map(after).collect();
+    if all.is_empty() {
+        return Sentence::default();
+    }
+    Sentence::from("It began ")
+        .list(&all, CLAUSES, Sentence::then)
+        .text(". Only the time connects them.")
+}
+
+/// The last changes of a recording without a new problem.
+fn routine(report: &SystemReport) -> Sentence {
+    let changes = report.diagnosis.triggers.iter().filter(|it| CHANGES.contains(&it.what.kind));
+    let at = |it: &Trigger| {
+        it.what.says.capitalized().text(&format!(" by {}.", second_beside(&it.by, report.end())))
+    };
+    changes.rev().take(OTHERS).fold(Sentence::default(), |later, it| joined(at(it), &later))
+}
+
+fn background(events: &[&Told<'_>]) -> Sentence {
+    let all: Vec<Sentence> = events.iter().filter_map(|event| Some(event.root()?.says)).collect();
+    match all.as_slice() {
+        [] => Sentence::default(),
+        [only] => only.capitalized().text("."),
+        [first, rest @ ..] => first.capitalized().text(&format!(", and {} more.", rest.len())),
+    }
+}
+
+fn also(events: &[&Told<'_>]) -> Sentence {
+    let told = events.iter().take(OTHERS).map(|event| event.sentence().capitalized().text("."));
     told.fold(Sentence::default(), |all, next| joined(all, &next))
 }
 
 fn doubt(lead: &Told<'_>) -> Sentence {
+    if lead.trigger.is_some() {
+        return Sentence::default();
+    }
     if !lead.offline.is_empty() {
         let names = lead.names.of(&lead.offline);
         return Sentence::from("The input has no reply from ")

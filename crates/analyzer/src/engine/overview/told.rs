@@ -5,11 +5,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::order::Order as _;
 
+use super::chain::Chains;
 use super::events::{is_advice, offline_servers, weight};
 use super::names::{Names, rank};
 use super::says::{common_detail, subjects, with_detail};
+use crate::internal::Trouble;
 use crate::plain::width;
-use crate::report::{Event, Finding, Sentence, Severity, Subject, SystemReport};
+use crate::report::{
+    Event, Finding, Precedent, Root, Sentence, Severity, Subject, SystemReport, Trigger,
+};
+use crate::words::duration_ms;
+use nats_hindsight_checks::causes::CHANGES;
 
 /// Columns up to which the sentence of an event gains a further clause or a detail.
 const COLUMNS: usize = 110;
@@ -51,15 +57,13 @@ impl<'a> Clause<'a> {
     }
 
     /// The same after the clause of its cause, whose subjects it does not name again.
-    fn short_after(&self, causes: &[Self]) -> Sentence {
-        let several = self.findings.len() > 1;
-        match causes {
-            [cause] if subjects(&cause.findings) == subjects(&self.findings) => {
-                let pronoun = Sentence::from(if several { "they" } else { "it" });
-                self.first().claim.short(&pronoun, several, self.is_over())
-            }
-            _ => self.short(),
+    fn short_after(&self, named: &[&Subject]) -> Sentence {
+        if named != subjects(&self.findings) {
+            return self.short();
         }
+        let several = self.findings.len() > 1;
+        let pronoun = Sentence::from(if several { "they" } else { "it" });
+        self.first().claim.short(&pronoun, several, self.is_over())
     }
 
     fn has_detail(&self) -> bool {
@@ -79,7 +83,12 @@ impl<'a> Clause<'a> {
 pub(super) struct Told<'a> {
     /// Servers that its findings miss, if no finding is about these servers themselves. They are the cause then.
     pub(super) offline: Vec<&'a Subject>,
-    /// Empty only if `offline` is not.
+    /// The trigger that it began with. `causes` then has only findings that need not be told.
+    pub(super) trigger: Option<&'a Trigger>,
+    /// All its findings, also those that are no more than information.
+    pub(super) members: Vec<&'a Finding>,
+    pub(super) chains: &'a Chains<'a>,
+    /// Empty only if `offline` or `trigger` is not.
     pub(super) causes: Vec<Clause<'a>>,
     /// The worst first.
     pub(super) effects: Vec<Clause<'a>>,
@@ -94,17 +103,23 @@ impl<'a> Told<'a> {
     /// All events of a report, in its order. `is_missed` says whether a server is known to be missing at the end.
     pub(super) fn all(
         report: &'a SystemReport,
+        chains: &'a Chains<'a>,
         names: &'a Names,
         is_missed: &dyn Fn(&Subject) -> bool,
     ) -> Vec<Self> {
         let by_id: BTreeMap<&str, &Finding> =
             report.findings.iter().map(|finding| (finding.id.as_str(), finding)).collect();
-        report.events.iter().map(|event| Self::of(event, &by_id, names, is_missed)).collect()
+        report
+            .events
+            .iter()
+            .map(|event| Self::of(event, &by_id, chains, names, is_missed))
+            .collect()
     }
 
     fn of(
         event: &'a Event,
         by_id: &BTreeMap<&str, &'a Finding>,
+        chains: &'a Chains<'a>,
         names: &'a Names,
         is_missed: &dyn Fn(&Subject) -> bool,
     ) -> Self {
@@ -112,20 +127,37 @@ impl<'a> Told<'a> {
         // A row has all findings of its subjects, the newest first. That one counts.
         let mut seen = BTreeSet::new();
         let (mut causes, mut effects) = (Vec::new(), Vec::new());
+        let members: Vec<&Finding> =
+            event.rows.iter().flatten().filter_map(|id| by_id.get(id.as_str()).copied()).collect();
+        let worst = members
+            .iter()
+            .rev()
+            .max_by_key(|finding| (finding.weight(), finding.root_cause.is_some()));
+        let root = worst.and_then(|finding| finding.root_cause.as_ref());
+        let trigger = root.and_then(|root| chains.trigger(&root.id));
+        // What follows directly from a change is news, even if it is mild.
+        let is_told = |severity| {
+            severity > Severity::Info || root.is_some_and(|it| it.kind == Trouble::Reload)
+        };
         for row in event.each_row() {
             let findings = row.ids.iter().filter_map(|id| by_id.get(id.as_str()).copied());
             let newest = findings.filter(|finding| seen.insert((finding.code, &finding.subject)));
             let newest = newest.map(|finding| (row.line.severity, finding));
-            if !row.is_effect {
-                causes.extend(newest);
-            } else if row.line.severity > Severity::Info {
-                effects.extend(newest);
+            for (severity, finding) in newest {
+                let is_restated =
+                    trigger.is_some() && (chains.is_restated(&finding.id) || !is_told(severity));
+                if is_restated || (!row.is_effect && trigger.is_none()) {
+                    causes.push((severity, finding));
+                } else if is_told(severity) {
+                    effects.push((severity, finding));
+                }
             }
         }
         // One stream that misses a replica does not show that its server is offline. The meta group does.
         let offline = causes.iter().flat_map(|(_, finding)| {
             let is_meta = matches!(finding.subject, Subject::MetaGroup { .. });
-            offline_servers(finding).filter(move |server| is_meta || is_missed(server))
+            offline_servers(finding)
+                .filter(move |server| trigger.is_none() && (is_meta || is_missed(server)))
         });
         let by_name: BTreeMap<&str, &Subject> = offline.map(|it| (it.short_name(), it)).collect();
         let offline: Vec<&Subject> = by_name.into_values().collect();
@@ -134,7 +166,18 @@ impl<'a> Told<'a> {
         }
         let is_advice = event.lines.iter().all(is_advice);
         let [causes, effects] = [causes, effects].map(|findings| clauses(findings, names));
-        Self { offline, causes, effects, severity, open, is_advice, names }
+        Self {
+            offline,
+            trigger,
+            members,
+            chains,
+            causes,
+            effects,
+            severity,
+            open,
+            is_advice,
+            names,
+        }
     }
 
     pub(super) fn clauses(&self) -> impl Iterator<Item = &Clause<'a>> {
@@ -153,6 +196,66 @@ impl<'a> Told<'a> {
             &self.causes
         };
         clauses.iter().flat_map(|clause| clause.findings.iter().copied()).collect()
+    }
+
+    pub(super) fn root_ids(&self) -> BTreeSet<&'a str> {
+        self.members
+            .iter()
+            .map(|it| it.root_cause.as_ref().map_or(&it.id, |root| &root.id).as_str())
+            .collect()
+    }
+
+    pub(super) fn root(&self) -> Option<Root> {
+        if let Some(trigger) = self.trigger {
+            return Some(trigger.what.clone());
+        }
+        let clause = self.clauses().next()?;
+        let (kind, subjects, says) = match self.offline_clause() {
+            Some(says) => (Trouble::ServerDown, self.offline.clone(), says),
+            None => (clause.first().trouble, subjects(&clause.findings), clause.short()),
+        };
+        Some(Root {
+            id: clause.first().id.clone(),
+            kind,
+            subjects: subjects.into_iter().cloned().collect(),
+            says,
+        })
+    }
+
+    /// Whether all that is wrong in it was there all along.
+    pub(super) fn is_background(&self) -> bool {
+        self.severity > Severity::Info
+            && self.members.iter().all(|it| it.background || it.weight() == Severity::Info)
+    }
+
+    /// The changes shortly before it that no link ties to it, the latest first.
+    pub(super) fn precedents(&self) -> Vec<&'a Precedent> {
+        self.root().map(|root| self.chains.before(&root.id).collect()).unwrap_or_default()
+    }
+
+    /// What a change did first, on the way to the worst effect.
+    pub(super) fn first_effect(&self) -> Option<&Clause<'a>> {
+        let (worst, others) = self.effects.split_first()?;
+        let chain: Vec<&str> = self.chains.causes(&worst.first().id).collect();
+        let [.., first, _] = chain[..] else { return None };
+        let clause =
+            others.iter().find(|clause| clause.findings.iter().any(|it| it.id == first))?;
+        CHANGES.contains(&self.root()?.kind).then_some(clause)
+    }
+
+    /// Its sentence, with a change just before it unless it began with one.
+    pub(super) fn sentence_after_change(&self) -> Sentence {
+        let is_change = self.root().is_some_and(|root| CHANGES.contains(&root.kind));
+        match self
+            .precedents()
+            .into_iter()
+            .find(|it| it.ms <= JUST_BEFORE_MS && it.change.kind != Trouble::Elections)
+        {
+            Some(precedent) if !is_change => {
+                self.without_details().text(". It began ").then(&after(precedent))
+            }
+            _ => self.sentence(),
+        }
     }
 
     /// The findings that show when it began. A cause that was only seen later has begun with its first effect.
@@ -180,6 +283,7 @@ impl<'a> Told<'a> {
     /// Cause and effects in one sentence without its full stop: `a3 is down, so service billing is down`.
     pub(super) fn sentence(&self) -> Sentence {
         if let ([only], []) = (self.causes.as_slice(), self.effects.as_slice())
+            && self.trigger.is_none()
             && only.has_detail()
             && fits(&only.long())
         {
@@ -192,20 +296,67 @@ impl<'a> Told<'a> {
         }
     }
 
+    /// The subjects of the clause before the worst effect, if there is one such clause.
+    fn named_before(&self) -> Vec<&'a Subject> {
+        match (self.first_effect(), self.trigger, self.causes.as_slice()) {
+            (Some(clause), ..) | (None, None, [clause]) => subjects(&clause.findings),
+            (None, Some(trigger), _) => trigger.what.subjects.iter().collect(),
+            _ => Vec::new(),
+        }
+    }
+
     fn without_details(&self) -> Sentence {
         let causes: Vec<Sentence> = self
             .offline_clause()
             .into_iter()
             .chain(self.causes.iter().map(Clause::short))
             .collect();
-        let cause = Sentence::default().list(&causes, 2, Sentence::then);
+        let mut cause = match (self.trigger, self.causes.as_slice()) {
+            (Some(trigger), _) => trigger.what.says.clone(),
+            // What an edit changed is the point of it.
+            (_, [only]) if only.first().trouble == Trouble::StreamEdit && fits(&only.long()) => {
+                only.long()
+            }
+            _ => Sentence::default().list(&causes, 2, Sentence::then),
+        };
+        if let Some(first) = self.first_effect() {
+            cause = cause.text(", so ").then(&first.short());
+        }
         let Some((first, rest)) = self.effects.split_first() else {
             return cause;
         };
-        let one = cause.text(", so ").then(&first.short_after(&self.causes));
+        let one = cause.text(", so ").then(&first.short_after(&self.named_before()));
         let second = rest.first().filter(|second| second.severity == first.severity);
         let two = second.map(|second| one.clone().text(", and ").then(&second.short()));
         two.filter(fits).unwrap_or(one)
+    }
+}
+
+/// A change that is no longer ago than this at the onset belongs into the headline.
+const JUST_BEFORE_MS: i64 = 20_000;
+
+/// `4 s after stream JOBS was reconfigured`.
+pub(super) fn after(precedent: &Precedent) -> Sentence {
+    let when = if precedent.ms < 1000 {
+        "at about the time when ".to_owned()
+    } else {
+        format!("{} after ", duration_ms((precedent.ms + 500) / 1000 * 1000))
+    };
+    Sentence::from(when).then(&precedent.change.says)
+}
+
+/// The event that the story tells: the first one, unless that was there all along and something has happened since.
+pub(super) fn leading<'t, 'a>(events: &'t [Told<'a>]) -> Option<&'t Told<'a>> {
+    let first = events.first().filter(|event| !event.is_advice)?;
+    let is_news = |event: &&Told<'_>| {
+        !event.is_advice
+            && !event.is_background()
+            && (event.trigger.is_some() || !event.effects.is_empty())
+    };
+    if first.is_background() && first.severity < Severity::Critical {
+        events.iter().find(is_news).or(Some(first))
+    } else {
+        Some(first)
     }
 }
 

@@ -210,6 +210,8 @@ catalogue! {
         connection("authentication error"),
     }
     Permission "permission" Never MINUTE ["CONN_003"] "A client published or subscribed to a subject that its permissions deny." {
+        connection("Publish Violation - {_}Subject \"$JS.ACK.").class("$JS.ACK.>"),
+        connection("Publish Violation - {_}Subject \"$JS.API.CONSUMER.MSG.NEXT.").class("$JS.API.CONSUMER.MSG.NEXT.>"),
         connection("Publish Violation - {_}User \"{name}\""),
         connection("Publish Violation"),
         connection("Subscription Violation - {_}User \"{name}\""),

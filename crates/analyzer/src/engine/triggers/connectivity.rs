@@ -1,0 +1,223 @@
+//! Decides, once for all findings, whether a server was hung or isolated, or one link was cut. That a server is
+//! down is a finding, and needs no trigger.
+
+use nats_hindsight_model::logs::{Kind, Scene, Server};
+
+use super::Trigger;
+use super::absences::{Absence, Absences};
+use crate::engine::episode::{Episode, Period};
+use crate::internal::{Relation, Trouble};
+use crate::report::Subject;
+use crate::verdict::{Claim, Command, Phrase, Verb};
+
+/// An isolated server logs within this time that its Raft groups have no leader.
+const COMPLAINS_MS: i64 = 25_000;
+
+/// A server that wakes from a hang has finished complaining after this time.
+const WAKES_MS: i64 = 8_000;
+
+const ROUTES: &str = "nats server report routes --cluster={cluster}";
+
+pub(super) fn decide(
+    tracks: &[&Absences],
+    others: &[Trigger],
+    scene: Option<&Scene>,
+    episodes: &mut Vec<Episode>,
+) -> Vec<Trigger> {
+    let recorded = tracks.iter().flat_map(|track| track.cuts());
+    let mut all: Vec<Trigger> =
+        recorded.map(|cut| link_cut(cut.ends.clone(), cut.period)).collect();
+    all.extend(logged_cuts(scene, episodes));
+    // Each end logs that the other is unreachable, which the rest of the cluster contradicts.
+    episodes.retain(|it| {
+        !(it.span.is_exact() && is_unresponsive(it) && covers(&all, &it.subject, it.period()))
+    });
+    for track in tracks {
+        for alone in track.all().filter(|it| it.was_alone && peers_ran(it, track, scene)) {
+            let mut trigger = isolated(
+                &alone.before.subject,
+                began_with_peers(alone, track),
+                "it answered, but had no route to any peer",
+            );
+            trigger.claim = trigger.claim.related(
+                Relation::Affects,
+                peers_away(alone, track).map(|peer| peer.before.subject.clone()),
+            );
+            all.push(trigger);
+        }
+        for away in track.all().filter(|it| it.was_missed && !it.is_restart() && !it.said_farewell)
+        {
+            // Seen from a server that is alone, everybody else is away.
+            let is_majority = track.all().any(|it| it.was_alone && it.period.overlaps(away.period));
+            if !is_majority && !covers(&all, &away.before.subject, away.period) {
+                let server = &away.before.subject;
+                let has_finding = episodes.iter().any(|it| is_down(it, server, away.period));
+                let undecided = (!has_finding && away.after.is_some())
+                    .then(|| unreachable(server, away.period));
+                all.extend(by_own_log(server, away.period, scene).or(undecided));
+            }
+        }
+    }
+    for episode in episodes.iter().filter(|it| is_unresponsive(it)) {
+        if !covers(&all, &episode.subject, episode.period()) {
+            all.extend(
+                by_own_log(&episode.subject, episode.period(), scene)
+                    .filter(|it| it.trouble == Trouble::ServerIsolated),
+            );
+        }
+    }
+    for elections in others.iter().filter(|it| it.trouble == Trouble::Elections) {
+        // A leader that was told to step down stays in contact.
+        let (server, period) = (&elections.subjects[0], elections.period);
+        let misses = |it: &Episode| {
+            it.trouble() == Trouble::ReplicaOffline
+                && it.period().overlaps(period)
+                && it.circumstances().related_by(Relation::MissingPeer).any(|peer| peer == server)
+        };
+        if episodes.iter().any(misses)
+            && !covers(&all, server, period)
+            && !episodes.iter().any(|it| is_down(it, server, period))
+        {
+            all.push(unreachable(server, period));
+        }
+    }
+    all
+}
+
+fn is_unresponsive(episode: &Episode) -> bool {
+    episode.trouble() == Trouble::ServerDown
+        && episode.circumstances().kind == "unresponsive"
+        && episode.span.clock.is_none()
+}
+
+fn is_down(episode: &Episode, server: &Subject, period: Period) -> bool {
+    episode.subject == *server
+        && episode.trouble() == Trouble::ServerDown
+        && episode.period().overlaps(period)
+}
+
+fn covers(decided: &[Trigger], server: &Subject, period: Period) -> bool {
+    decided
+        .iter()
+        .any(|trigger| trigger.subjects.contains(server) && trigger.period.overlaps(period))
+}
+
+/// Two servers that miss each other, while a third one whose log covers that time misses neither.
+fn logged_cuts(scene: Option<&Scene>, episodes: &[Episode]) -> Vec<Trigger> {
+    let is_missed_by = |episode: &Episode, server: &Subject| {
+        episode.circumstances().related_by(Relation::MissedBy).eq([server])
+    };
+    let missed: Vec<&Episode> = episodes.iter().filter(|it| is_unresponsive(it)).collect();
+    let mut all = Vec::new();
+    for one in &missed {
+        let is_other_end = |other: &&&Episode| {
+            one.subject < other.subject
+                && is_missed_by(one, &other.subject)
+                && is_missed_by(other, &one.subject)
+                && one.period().overlaps(other.period())
+        };
+        let Some(other) = missed.iter().find(is_other_end) else { continue };
+        let covering = scene.iter().flat_map(|scene| &scene.servers).filter(|log| {
+            log.is_whole()
+                && log.cluster.as_deref() == one.subject.named("cluster")
+                && log.from / 1000 < one.period().by
+        });
+        if covering.count() > 2 {
+            all.push(link_cut([one.subject.clone(), other.subject.clone()], one.period()));
+        }
+    }
+    all
+}
+
+fn peers_away<'a>(alone: &'a Absence, track: &'a Absences) -> impl Iterator<Item = &'a Absence> {
+    track.all().filter(|it| {
+        !it.was_alone
+            && it.period.overlaps(alone.period)
+            && it.before.subject.cluster() == alone.before.subject.cluster()
+    })
+}
+
+/// The last server of a cluster has no routes either.
+fn peers_ran(alone: &Absence, track: &Absences, scene: Option<&Scene>) -> bool {
+    let has_run = |peer: &Absence| {
+        let log = scene.and_then(|scene| scene.server(peer.before.subject.short_name()));
+        let has_logged = log.is_some_and(|log| log.to / 1000 > peer.period.by + WAKES_MS);
+        !peer.is_restart() && !peer.said_farewell && (peer.after.is_some() || has_logged)
+    };
+    match peers_away(alone, track).count() {
+        0 => alone.was_missed,
+        1 => false,
+        _ => peers_away(alone, track).all(has_run),
+    }
+}
+
+/// Routes close long after the peers stopped answering through them.
+fn began_with_peers(alone: &Absence, track: &Absences) -> Period {
+    let first = peers_away(alone, track).chain([alone]).map(|it| it.period).min_by_key(|it| it.by);
+    Period { until: alone.period.until, ..first.unwrap_or(alone.period) }
+}
+
+/// A server that is cut off keeps complaining, and one that hangs logs nothing until it wakes.
+fn by_own_log(server: &Subject, period: Period, scene: Option<&Scene>) -> Option<Trigger> {
+    let log = scene?.server(server.short_name()).filter(|log| log.is_whole())?;
+    let from = period.began().saturating_sub(WAKES_MS);
+    if !times(log, &[Kind::Start, Kind::LameDuck, Kind::Shutdown], period.began(), period.until)
+        .is_empty()
+    {
+        return None;
+    }
+    let complaints = times(
+        log,
+        &[Kind::MetaNoLeader, Kind::StreamNoQuorum, Kind::ConsumerNoQuorum, Kind::RouteClosed],
+        from,
+        period.until,
+    );
+    let (first, last) = (*complaints.iter().min()?, *complaints.iter().max()?);
+    if last - first > WAKES_MS && first < period.until.saturating_sub(2 * WAKES_MS) {
+        return Some(isolated(server, period, "it kept running and logging, but reached no peer"));
+    }
+    let has_jetstream = !log.bursts(Kind::MetaLeader).is_empty();
+    (has_jetstream && first - period.by > COMPLAINS_MS).then(|| {
+        let step = Phrase::from("check the host of ")
+            .subject()
+            .text(" for a paused VM or container, swapping or CPU starvation");
+        let claim = Claim::new(Verb::BE, "hung and unreachable", step)
+            .detail("its process logged nothing in that time, and then went on");
+        Trigger::new(Trouble::ServerHung, server.clone(), claim, period)
+    })
+}
+
+/// When bursts of some kinds began or ended within a time, in milliseconds.
+pub(super) fn times(log: &Server, kinds: &[Kind], from: i64, until: i64) -> Vec<i64> {
+    let bursts = kinds.iter().flat_map(|kind| log.bursts(*kind));
+    let all = bursts.flat_map(|burst| [burst.first.time / 1000, burst.last().time / 1000]);
+    all.filter(|time| (from..=until).contains(time)).collect()
+}
+
+fn link_cut(ends: [Subject; 2], period: Period) -> Trigger {
+    let step = Phrase::from("check the network and the firewall between ")
+        .subject()
+        .text(" on their cluster ports");
+    let claim = Claim::new(Verb::HAVE, "no route to each other", step)
+        .run(Command::new(ROUTES))
+        .detail("both kept running, and in contact with the rest of the cluster");
+    Trigger { trouble: Trouble::LinkCut, subjects: ends.into(), claim, period, backlog: None }
+}
+
+fn isolated(server: &Subject, period: Period, because: &str) -> Trigger {
+    let step = Phrase::from("check the network and the firewall between ")
+        .subject()
+        .text(" and its peers");
+    let claim = Claim::new(Verb::BE, "cut off from its peers", step)
+        .run(Command::new(ROUTES))
+        .detail(because);
+    Trigger::new(Trouble::ServerIsolated, server.clone(), claim, period)
+}
+
+fn unreachable(server: &Subject, period: Period) -> Trigger {
+    let step = Phrase::from("check the host and the network of ").subject();
+    let claim = Claim::new(Verb::BE, "hung or cut off", step)
+        .at_that_time()
+        .detail("its peers did not hear it, and it did not restart");
+    Trigger::new(Trouble::ServerUnreachable, server.clone(), claim, period)
+}

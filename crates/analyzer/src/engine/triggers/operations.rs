@@ -1,0 +1,176 @@
+//! Planned work. It absorbs the effects that are expected of it, and what exceeds them stays a problem.
+
+use std::collections::BTreeSet;
+
+use nats_hindsight_checks::causes::expected_of;
+use nats_hindsight_model::logs::{Kind, Scene};
+
+use super::Trigger;
+use super::absences::{Absence, Absences};
+use super::connectivity::times;
+use crate::engine::episode::{Episode, Period};
+use crate::internal::{Relation, Trouble};
+use crate::report::{Severity, Subject};
+use crate::verdict::{Claim, Command, Phrase, Verb};
+
+/// The longest that one server of a rolling restart is away, and the longest pause before the next one.
+const STEP_MS: i64 = 600_000;
+
+/// The time after planned work in which its effects have to end.
+const SETTLES_MS: i64 = 60_000;
+
+/// The longest that an election takes.
+const ELECTION_MS: i64 = 15_000;
+
+pub(super) fn of_servers(
+    track: &Absences,
+    scene: Option<&Scene>,
+    episodes: &[Episode],
+) -> Vec<Trigger> {
+    let orderly: Vec<&Absence> = track.all().filter(|absence| is_orderly(absence, scene)).collect();
+    let mut restarts: Vec<&Absence> = orderly
+        .iter()
+        .copied()
+        .filter(|it| it.is_restart() && it.period.until - it.period.by < STEP_MS)
+        .collect();
+    restarts.sort_by_key(|it| (it.before.subject.cluster(), started(it)));
+    let is_next = |a: &&Absence, b: &&Absence| {
+        a.before.subject.cluster() == b.before.subject.cluster()
+            && (0..STEP_MS).contains(&(b.period.by - a.period.until))
+            && started(a).zip(started(b)).is_some_and(|(a, b)| b - a > 1000)
+    };
+    let mut all: Vec<Trigger> = restarts.chunk_by(is_next).filter_map(rolling).collect();
+    for left in orderly.iter().filter(|it| it.after.is_none()) {
+        let is_removal = |it: &&Episode| {
+            it.trouble() == Trouble::PeerRemoval
+                && (it.span.opened_ms() - left.period.by).abs() < STEP_MS
+        };
+        if let Some(removal) = episodes.iter().find(is_removal).map(Episode::period) {
+            let period = Period {
+                after: left.period.after.min(removal.began()),
+                by: left.period.by.min(removal.by),
+                until: left.period.by.max(removal.by),
+            };
+            all.push(scaled(
+                Trouble::ScaleIn,
+                "shut down and removed from the meta group",
+                &left.before.subject,
+                period,
+            ));
+        }
+    }
+    all.extend(track.joined.iter().map(|(server, period)| {
+        scaled(Trouble::ScaleOut, "added to its cluster", server, *period)
+    }));
+    all
+}
+
+fn started(restart: &Absence) -> Option<i64> {
+    restart.after.as_ref()?.start_ms
+}
+
+fn is_orderly(absence: &Absence, scene: Option<&Scene>) -> bool {
+    let log = scene.and_then(|scene| scene.server(absence.before.subject.short_name()));
+    let Period { after, by, .. } = absence.period;
+    absence.said_farewell
+        || log.is_some_and(|log| {
+            !times(log, &[Kind::LameDuck, Kind::Shutdown], after, by + ELECTION_MS).is_empty()
+        })
+}
+
+/// Several servers were restarted in an orderly way, one at a time.
+fn rolling(restarts: &[&Absence]) -> Option<Trigger> {
+    let servers: BTreeSet<&Subject> = restarts.iter().map(|it| &it.before.subject).collect();
+    // Failing probes also end servers in an orderly way, but the same ones again and again.
+    if servers.len() < 2 || servers.len() < restarts.len() {
+        return None;
+    }
+    let (first, last) = (restarts.first()?, restarts.last()?);
+    let what = match (&first.before.version, &last.after.as_ref()?.version) {
+        (Some(old), Some(new)) if old != new => {
+            let is_up = nats_hindsight_model::version::order(old, new).is_lt();
+            Phrase::from(if is_up {
+                "a rolling upgrade from "
+            } else {
+                "a rolling downgrade from "
+            })
+            .name(old)
+            .text(" to ")
+            .name(new)
+        }
+        _ => "a rolling restart".into(),
+    };
+    let names: Vec<&str> = restarts.iter().map(|it| it.before.subject.short_name()).collect();
+    let claim = Claim::new(
+        Verb::event("had"),
+        what,
+        "before the next restart, check that every server passes its health check",
+    )
+    .run(Command::new("nats server report health"))
+    .detail(Phrase::default().names(&names).text(" restarted one at a time"))
+    .related(Relation::Affects, servers.into_iter().cloned());
+    Some(Trigger::new(
+        Trouble::RollingRestart,
+        first.before.subject.cluster()?,
+        claim,
+        Period { until: last.period.until, ..first.period },
+    ))
+}
+
+fn scaled(trouble: Trouble, what: &str, server: &Subject, period: Period) -> Trigger {
+    let claim = Claim::new(Verb::WAS, what, "check that all peers of the meta group are current")
+        .run(Command::new("nats server report jetstream"))
+        .related(Relation::Affects, [server.clone()]);
+    Trigger::new(trouble, server.clone(), claim, period)
+}
+
+/// Makes the expected effects of planned work information about that work.
+pub(super) fn absorb(triggers: &[Trigger], episodes: &mut [Episode]) {
+    for work in triggers.iter().filter(|it| !expected_of(it.trouble).is_empty()) {
+        for episode in episodes.iter_mut().filter(|it| is_expected(it, work)) {
+            episode.set_severity(Severity::Info);
+            episode
+                .claim
+                .circumstances_mut()
+                .related
+                .push((Relation::PartOf, work.subjects[0].clone()));
+        }
+    }
+}
+
+fn is_expected(episode: &Episode, work: &Trigger) -> bool {
+    let (trouble, known, own) = (episode.trouble(), episode.circumstances(), &work.subjects[0]);
+    if !expected_of(work.trouble).contains(&trouble)
+        || known.reason.is_some()
+        || episode.span.clock.is_some()
+    {
+        return false;
+    }
+    let period = episode.period();
+    let is_worked_on = |server: &Subject| {
+        work.claim.circumstances().related_by(Relation::Affects).any(|it| it == server)
+    };
+    let is_in_scope = match (own, &episode.subject) {
+        (Subject::Stream { .. } | Subject::Service { .. }, other) => {
+            other == own || other.stream().as_ref() == Some(own)
+        }
+        (_, Subject::MetaGroup { .. }) => true,
+        (_, server) if matches!(trouble, Trouble::ServerDown | Trouble::Restart) => {
+            is_worked_on(server)
+        }
+        (_, other) => other.cluster() == own.cluster(),
+    };
+    let has_ended = period.until <= work.period.until.saturating_add(SETTLES_MS)
+        || episode.claim.is_event()
+        || (work.trouble == Trouble::ScaleIn && trouble == Trouble::ServerDown);
+    // A single replica is offline with its server. A group of several may only hold an election.
+    let is_outage = matches!(trouble, Trouble::NoLeader | Trouble::NoMetaLeader)
+        && !known.is_single_replica
+        && (known.silent_peers.len() > 1 || episode.span.last_seen_ms() - period.by > ELECTION_MS);
+    is_in_scope
+        && has_ended
+        && !is_outage
+        && (work.period.after + 1..=work.period.until.saturating_add(ELECTION_MS))
+            .contains(&period.by)
+        && known.related_by(Relation::MissingPeer).all(is_worked_on)
+}

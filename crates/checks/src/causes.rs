@@ -75,8 +75,11 @@ pub static LINKS: &[Link] = &[
             Elections,
         ],
     ),
-    link(&[ServerIsolated], Affects, &[ServerDown]),
-    link(OUT_OF_CONTACT, Peer, &[NoMetaLeader, StaleConnection, Latency, LinkBacklog]),
+    link(&[GatewayDown, LeafDown], Affects, &[ServerDown, StaleConnection, NoMetaLeader]),
+    link(OUT_OF_CONTACT, Peer, &[NoMetaLeader, StaleConnection, LinkBacklog, Elections]),
+    link(OUT_OF_CONTACT, Implicated, &[Latency]),
+    link(&[AcceptFailed], Same, &[JetstreamUnhealthy, AssetsUnhealthy, StoreDamaged]).within(120),
+    link(&[JetstreamUnhealthy, FileStoreFull], Same, &[AssetsUnhealthy, StoreDamaged]).within(60),
     link(&[ServerDown, Restart], Peer, &[NoMetaLeader, ConnectionSurge, ApiSurge]).within(20),
     // A process ends.
     link(&[MemoryLimit], LimitedBy, &[Restart, RestartLoop]),
@@ -123,15 +126,24 @@ pub static LINKS: &[Link] = &[
         &[NoClient, ConsumerStalled, Redelivery, ConsumerBacklog, AckFloorStuck],
     )
     .within(30),
-    link(&[ConsumerEdit, ConsumerDeleted], DrainedBy, FILLING).within(120),
+    link(&[ConsumerEdit, ConsumerDeleted], DrainedBy, &[StreamFull, StreamFilling, Stranded])
+        .within(120),
     link(&[Rollout], Affects, &[ServiceErrors]).within(120),
     link(&[Rollout], Same, &[ServiceDown]).within(30),
     link(
         &[Reload],
         Affects,
-        &[PermissionDenied, AcksDenied, ClientRejected, ConnectionLimit, JetstreamUnhealthy],
+        &[
+            PermissionDenied,
+            AcksDenied,
+            ClientRejected,
+            ConnectionLimit,
+            ConnectionSurge,
+            JetstreamUnhealthy,
+        ],
     )
     .within(15),
+    link(&[Reload], Implicated, &[ServiceDown]).within(15),
     link(&[Reload], Cluster, &[Drift]).within(15),
     // Load steps up.
     link(
@@ -158,7 +170,7 @@ pub static LINKS: &[Link] = &[
         ],
     ),
     link(&[ConnectionSurge], Peer, &[Churn]),
-    link(&[ConnectionSurge], Same, &[ConnectionLimit]),
+    link(&[ConnectionSurge], Same, &[ConnectionLimit, AcceptFailed]),
     link(&[ApiSurge], Peer, &[ApiLoad, ApiBacklog, ApiErrors]),
     // Messages are not taken, so a queue fills, so its publishers are refused.
     link(&[AcksDenied], Affects, &[NoClient, ConsumerStalled, Redelivery, AckFloorStuck])
@@ -172,6 +184,7 @@ pub static LINKS: &[Link] = &[
     .within(15),
     link(&[ConsumerStalled], Same, &[Redelivery]),
     link(NOT_DRAINING, Same, &[MessagesMissed]),
+    link(&[Stranded], Same, FILLING),
     link(NOT_DRAINING, DrainedBy, FILLING),
     link(&[StreamFull, NoLeader], PublishesTo, &[ServiceErrors]),
     link(&[StreamDeleted], PublishesTo, &[ServiceErrors]).within(30),
@@ -218,6 +231,26 @@ pub const CHANGES: &[Trouble] = &[
     ReplicaChange,
 ];
 
+/// The changes that somebody makes to the applications or their permissions.
+pub const DELIBERATE: &[Trouble] =
+    &[Reload, StreamEdit, StreamDeleted, ConsumerEdit, ConsumerDeleted, Rollout];
+
+/// Trouble whose cause often cannot be seen, so that the headline names a deliberate change just before it.
+pub const SYMPTOMS: &[Trouble] = &[
+    NoClient,
+    ConsumerStalled,
+    ConsumerBacklog,
+    Redelivery,
+    ServiceDown,
+    ServiceErrors,
+    SlowConsumer,
+    ClientRejected,
+    ApiErrors,
+    AccountStorage,
+    Sourcing,
+    LeafDown,
+];
+
 /// The findings that only repeat the trigger which explains them.
 pub const RESTATED: &[Trouble] =
     &[ServerDown, RouteMissing, StaleConnection, Restart, PeerRemoval, ApiLoad, Churn];
@@ -239,6 +272,7 @@ pub const fn expected_of(work: Trouble) -> &'static [Trouble] {
             ReplicaCount,
             RouteMissing,
             Churn,
+            Stranded,
         ],
         ScaleOut => &[NotReady, NoMetaLeader, RouteMissing],
         ReplicaChange => &[StreamEdit, ReplicaOffline, ReplicaLag, ReplicaCount],

@@ -53,6 +53,8 @@ pub struct Facts {
     pub(crate) published: Option<u64>,
     /// Whether the values are those of its leader, or of its only replica.
     pub(crate) is_authoritative: bool,
+    /// The start of the epoch that reported them.
+    pub(crate) seen_ms: i64,
     pub(super) cluster: SmolStr,
     pub(super) domain: SmolStr,
 }

@@ -183,14 +183,10 @@ impl State {
             || self.things.contains_key(&Thing { kind: "stream", path: thing.path[..2].to_vec() })
     }
 
-    /// Whether some servers are the processes that they were before, and still run JetStream.
-    pub(crate) fn keeps_running(&self, before: &Self, names: &[SmolStr]) -> bool {
-        let mut servers = self
-            .of_kind("server")
-            .filter(|(thing, _)| names.iter().any(|name| name == thing.name()));
-        servers.all(|(thing, now)| {
-            before.things.get(thing).is_some_and(|then| then.process == now.process)
-                && now.get(server::JS_MAX_STORAGE).is_some_and(|most| most != 0)
+    /// Whether a server says that it runs JetStream.
+    pub(crate) fn has_jetstream(&self, name: &str) -> bool {
+        self.of_kind("server").any(|(thing, facts)| {
+            thing.name() == name && facts.get(server::JS_MAX_STORAGE).is_some_and(|most| most != 0)
         })
     }
 
@@ -219,6 +215,7 @@ impl State {
                 facts.watched = Values::read(&reading.watched, &reply.row);
                 facts.numbers = Values::read(&reading.numbers, &reply.row);
                 facts.is_authoritative = leads || server.is_none_or(|it| it.cluster.is_none());
+                facts.seen_ms = self.time.as_millisecond();
                 facts.cluster = server.and_then(|it| it.cluster.clone()).unwrap_or_default();
                 if !is_server {
                     facts.domain = text(jetstream::DOMAIN.declared());

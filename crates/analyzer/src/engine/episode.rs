@@ -72,6 +72,15 @@ impl Period {
         self.after <= other.until && other.after <= self.until
     }
 
+    /// From the earlier beginning to the later end.
+    pub(super) fn joined(self, other: Self) -> Self {
+        Self {
+            after: self.began().min(other.began()),
+            by: self.by.min(other.by),
+            until: self.until.max(other.until),
+        }
+    }
+
     /// The earliest known time at which it may have begun.
     pub(super) const fn began(self) -> i64 {
         if self.after == i64::MIN { self.by } else { self.after }
@@ -231,9 +240,14 @@ impl Episode {
         // Many checks need two epochs to judge.
         let is_first_look =
             opened.last_good.is_none() && opened.moment.epoch <= 1 && opened.moment.at.is_none();
+        // An event that is counted between epochs cannot show in the first one.
+        let always_repeats = self.claim.is_event()
+            && opened.moment.epoch <= 1
+            && self.changes.len() == 1
+            && !self.span.is_exact();
         let has_risen = self.onset.is_none()
             && self.changes.first().is_some_and(|first| first.severity < self.worst_severity());
-        let was_there = is_first_look || self.period().by <= start_ms;
+        let was_there = is_first_look || always_repeats || self.period().by <= start_ms;
         let goes_on = closed.is_none() && (!self.claim.is_event() || last_seen.epoch > 2);
         was_there && goes_on && !has_risen && clock.is_none()
     }

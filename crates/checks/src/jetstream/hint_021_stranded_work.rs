@@ -8,11 +8,11 @@ use nats_hindsight_model::rows::tables::{
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
-use crate::internal::Trouble;
+use crate::internal::{Relation, Trouble};
 use crate::kit::{
     Bad, Hidden, Judged, Level, ON_STREAMS, Open, Outcome, RowCheck, Seen, ToldRow, scan,
 };
-use crate::report::Severity;
+use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb, millis_between};
 use crate::words::quantity;
 
@@ -181,7 +181,8 @@ fn finding(
     let claim = Claim::new(Verb::HAVE, count, Phrase::from(step).subject())
         .run(Command::new("nats stream subjects {stream}"))
         .together("stranded messages")
-        .detail(why);
+        .detail(why)
+        .related(Relation::DrainedBy, [Subject::clone(stream.subject())]);
     let claim = if consumers.is_empty() {
         claim
     } else if stream.role()? == StreamRole::Schedules {

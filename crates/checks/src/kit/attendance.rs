@@ -41,7 +41,7 @@ pub(crate) struct Attendance {
     /// Servers in lame duck mode.
     lame_ducks: BTreeSet<SmolStr>,
     /// Servers that answer, and say that their JetStream is disabled.
-    pub(super) without_jetstream: BTreeSet<SmolStr>,
+    without_jetstream: BTreeSet<SmolStr>,
     /// Cluster of each known server.
     clusters: BTreeMap<SmolStr, SmolStr>,
     /// The client connections of all servers that answered.
@@ -171,6 +171,11 @@ impl Attendance {
             told && !self.listed.contains(server)
         };
         !self.answered(server) && (self.members.get(server).is_some_and(is_silent) || is_unlisted())
+    }
+
+    /// Whether a server runs without JetStream, although the meta leader still counts on it.
+    pub(super) fn has_lost_jetstream(&self, server: &str) -> bool {
+        self.without_jetstream.contains(server) && self.members.contains_key(server)
     }
 
     /// The cluster of a server. One that nobody knows is in the only cluster that there is.

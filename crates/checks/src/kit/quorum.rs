@@ -241,7 +241,7 @@ fn gone(
     };
     let cluster = cluster.filter(|cluster| !cluster.is_empty());
     let gone = members.iter().filter(|name| {
-        attendance.is_gone(name, cluster, at) || attendance.without_jetstream.contains(*name)
+        attendance.is_gone(name, cluster, at) || attendance.has_lost_jetstream(name)
     });
     gone.map(|name| Silent { name: name.clone(), for_ms: 0 }).collect()
 }

@@ -25,6 +25,7 @@ pub(super) static CHECK: Check = Check {
     scan: scan::<ConnectionCountHigh>()
         .and_logs(logged::clients::server_full)
         .finds(Trouble::ConnectionLimit)
+        .or_by_kind(&[("accept_error", Trouble::AcceptFailed)])
         .marks("connections"),
     page: include_str!("server_011_connection_count_high.md"),
     ..ON_SERVERS

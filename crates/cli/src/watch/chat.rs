@@ -34,6 +34,7 @@ pub(super) fn group(system: &str, group: &Group<'_>) -> String {
         let more = items.len().saturating_sub(EFFECTS);
         lines.extend((more > 0).then(|| format!("{bullet}and {more} more")));
     }
+    lines.extend(group.root_cause().map(|says| format!("Cause: {}", sentence(says))));
     lines.extend(group.first_step().map(first_step));
     lines.join("\n")
 }

@@ -57,6 +57,12 @@ pub(super) struct Group<'a> {
 }
 
 impl<'a> Group<'a> {
+    /// What started it, if that is no finding of the group: a rollout, a surge, or a reload that is over.
+    pub(super) fn root_cause(&self) -> Option<&'a Sentence> {
+        let new = self.causes.iter().filter(|cause| cause.change != Change::Closed);
+        new.filter_map(|cause| cause.finding.root_cause.as_ref()).map(|root| &root.says).next()
+    }
+
     pub(super) fn first_step(&self) -> Option<(&'a Sentence, Option<&'a Invocation>)> {
         self.causes.iter().find_map(|cause| cause.first_step())
     }

@@ -46,8 +46,11 @@ pub(super) fn group(time: &str, group: &Group<'_>) -> String {
     };
     let causes = group.causes.iter().map(|cause| line(cause, ""));
     let mut text: String = causes.chain(group.effects.iter().map(|one| line(one, "  "))).collect();
-    let Some((step, command)) = group.first_step() else { return text };
     let margin = " ".repeat(event_line(time, "", "", "").len() - 1);
+    if let Some(says) = group.root_cause() {
+        let _ = writeln!(text, "{margin}cause: {}", shown(&says.to_string()));
+    }
+    let Some((step, command)) = group.first_step() else { return text };
     let account = command.and_then(Invocation::run_in).map(|name| format!(" ({})", shown(&name)));
     let step = shown(&step.to_string());
     let _ = writeln!(text, "{margin}first step{}: {step}", account.unwrap_or_default());

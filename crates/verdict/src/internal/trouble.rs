@@ -69,6 +69,7 @@ troubles! {
     SlowConsumer = "slow_consumer": "A connection could not keep up with its messages.";
     PublisherStalled = "publisher_stalled": "Publishers wait for a slow subscriber.";
     ConnectionLimit = "connection_limit": "A connection limit is reached or near.";
+    AcceptFailed = "accept_failed": "A server cannot accept connections, mostly for lack of file descriptors.";
     ClientRejected = "client_rejected": "Clients are refused or disconnected.";
     PermissionDenied = "permission_denied": "Permissions deny what a client does.";
     Churn = "churn": "Clients keep reconnecting.";
@@ -105,6 +106,7 @@ troubles! {
     ServiceErrors = "service_errors": "A service answers with errors.";
     HighCount = "high_count": "There are very many subjects, subscriptions, connections or consumers.";
     MixedVersions = "mixed_versions": "Servers or instances run different versions.";
+    VersionHistory = "version_history": "Two versions ran side by side.";
     Drift = "drift": "Servers or instances that should be alike differ.";
     Inventory = "inventory": "The system differs from its inventory.";
     Downgrade = "downgrade": "A server was downgraded.";

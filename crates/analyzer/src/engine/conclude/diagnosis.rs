@@ -10,7 +10,7 @@ use super::link::Graph;
 use super::node::Node;
 use crate::engine::display::show_name;
 use crate::engine::overview::Names;
-use crate::internal::Relation;
+use crate::internal::{Relation, Trouble};
 use crate::report::{CauseLink, Diagnosis, Precedent, Root, Subject, Trigger, rfc3339};
 
 /// How long before the onset of a problem a change is worth naming.
@@ -173,6 +173,8 @@ impl<'a> Reader<'a> {
             let earlier = near.filter(|at| {
                 self.graph.causes[*at].is_empty()
                     && *at != root
+// A log dates a restart by the end of the old process.
+&& (nodes[*at].trouble != Trouble::Restart || nodes[root].trouble != Trouble::ServerDown)
                     && nodes[*at].may_cause(&nodes[root], Some(SHORTLY_MS))
             });
             (root, earlier.take(PRECEDENTS).collect())

@@ -207,12 +207,13 @@ fn at_end<'a>(epochs: &[(&EpochRow, &'a Presence)]) -> Option<&'a Presence> {
     Some(full.map_or(presence, |(_, other)| other))
 }
 
-/// Whether a server that left is no loss: another took its place, or the configuration accepts it.
+/// Whether a server that left is no loss: another took its place, it was scaled in, or the configuration accepts it.
 fn is_explained(server: &Absent, report: &SystemReport) -> bool {
     let is_replaced = |finding: &Finding| {
         finding.is_current()
             && is_about(finding, server)
-            && finding.claim.circumstances().kind == "replaced"
+            && (finding.claim.circumstances().kind == "replaced"
+                || finding.root_cause.as_ref().is_some_and(|root| root.kind == Trouble::ScaleIn))
     };
     let is_accepted = |one: &Exception| {
         is(&one.subject, server)

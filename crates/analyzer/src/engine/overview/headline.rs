@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use super::caveat::{Caveat, joined};
 use super::events::{are_mild, is_advice};
-use super::told::{Told, lasts, leading};
-use super::{logs, not_seen, since, totals};
+use super::told::{Told, lasts};
+use super::{logs, news, not_seen, since, totals};
 use crate::report::{
     Certainty, Finding, Headline, Line, Mark, Sentence, Severity, Story, Subject, SystemReport,
 };
@@ -79,8 +79,8 @@ fn with_lead(
     {
         return joined(of_input.sentences(&[]), before);
     }
-    let says = match leading(events).filter(|news| !std::ptr::eq(*news, lead)) {
-        Some(news) => news.sentence().capitalized().text(". As before, ").then(&lead.sentence()),
+    let says = match news::before_first(events) {
+        Some(news) => news.capitalized().text(". As before, ").then(&lead.sentence()),
         None => lead.sentence_after_change().capitalized(),
     }
     .text(".");

@@ -6,7 +6,7 @@
 //! | `events`, `rows` | group linked findings into events |
 //! | `advice` | folds what could be better into a few rows, each with its gain |
 //! | `told`, `chain`, `since`, `impact` | make the clauses, the times and the impact of an event |
-//! | `story`, `plan`, `good` | tell the worst event with its steps, or what looks good |
+//! | `story`, `sentence`, `news`, `plan`, `good` | tell the worst event with its steps, or what looks good |
 //! | `headline`, `caveat`, `unread`, `not_seen`, `logs`, `range`, `totals` | say what to know first, and what the input lacks |
 
 mod advice;
@@ -19,11 +19,13 @@ mod histories;
 mod impact;
 mod logs;
 mod names;
+mod news;
 mod not_seen;
 mod plan;
 mod range;
 mod rows;
 mod says;
+mod sentence;
 mod since;
 mod steps;
 mod story;
@@ -49,9 +51,9 @@ pub(super) fn complete(report: &mut SystemReport, caveat: &Caveat, passed: &Pass
     report.events = events::events(&report.findings, &names, passed);
     let chains = chain::Chains::of(&report.diagnosis);
     let events = Told::all(report, &chains, &names, &|server| caveat.misses(server));
-    let story = story::story(report, &events, caveat);
+    let story = story::story(report, &events, &chains, caveat);
     let headline = headline::headline(report, &events, &story, caveat);
-    report.diagnosis.root = told::leading(&events).and_then(Told::root);
+    report.diagnosis.root = news::root(&events);
     (report.story, report.headline) = (story, headline);
     range::limit_headline(report);
 }

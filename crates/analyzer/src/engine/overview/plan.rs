@@ -6,6 +6,7 @@ use super::caveat::Caveat;
 use super::says::subjects;
 use super::steps;
 use super::told::{Clause, Told, lasts};
+use crate::internal::Relation;
 use crate::report::{Finding, Invocation, Piece, Sentence, Severity, Step, SystemReport, Unproven};
 
 /// Most steps.
@@ -114,7 +115,11 @@ fn root_step(event: &Told<'_>) -> Option<Step> {
     let (says, run) = match event.trigger {
         Some(trigger) if trigger.planned => return None,
         Some(trigger) => (trigger.step.clone(), trigger.command.clone()),
-        None if event.effects.is_empty() => return None,
+        None if event.effects.is_empty()
+            || first.claim.circumstances().related_by(Relation::Affects).next().is_none() =>
+        {
+            return None;
+        }
         None => (how_to_revert(first.trouble)?.into(), command(first, 0)),
     };
     Some(Step { says, run, finding: Some(first.id.clone()) })

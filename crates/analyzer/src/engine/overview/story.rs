@@ -2,9 +2,12 @@
 //! from what checks claim and from the links between their findings.
 
 use super::caveat::{Caveat, joined};
+use super::chain::Chains;
 use super::events::are_mild;
+use super::news::{leading, with_effect};
 use super::says::{sources, with_detail};
-use super::told::{Clause, Told, after, leading};
+use super::sentence::after;
+use super::told::{Clause, Told};
 use super::{good, headline, impact, plan, since};
 use crate::report::{Finding, Sentence, Severity, Story, SystemReport, Trigger};
 use crate::words::{count, is_unknown, second_beside};
@@ -16,7 +19,12 @@ const CLAUSES: usize = 3;
 const OTHERS: usize = 2;
 
 /// `events` are in the order of the report.
-pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat) -> Story {
+pub(super) fn story(
+    report: &SystemReport,
+    events: &[Told<'_>],
+    chains: &Chains<'_>,
+    caveat: &Caveat,
+) -> Story {
     let steps = plan::steps(report, events, caveat);
     let is_healthy = are_mild(&report.findings)
         && report.unproven.is_empty()
@@ -30,7 +38,9 @@ pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
         report.overview.notes.clone()
     };
     let story = Story { good, notes, steps, ..Story::default() };
-    let Some(lead) = leading(events) else { return Story { changed: routine(report), ..story } };
+    let Some(lead) = leading(events) else {
+        return Story { changed: routine(report, chains), ..story };
+    };
     let others = events
         .iter()
         .filter(|event| event.severity > Severity::Info && !std::ptr::eq(*event, lead));
@@ -46,7 +56,7 @@ pub(super) fn story(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
             |it| Sentence::from("It began ").then(&since::of_trigger(it, report.end())).text("."),
         ),
         impact: impact::impact(lead),
-        changed: if lead.is_background() { routine(report) } else { precedents(lead) },
+        changed: if lead.is_background() { routine(report, chains) } else { precedents(lead) },
         background: if events[0].is_background() {
             Sentence::default()
         } else {
@@ -117,10 +127,12 @@ fn precedents(lead: &Told<'_>) -> Sentence {
 }
 
 /// The last changes of a recording without a new problem.
-fn routine(report: &SystemReport) -> Sentence {
+fn routine(report: &SystemReport, chains: &Chains<'_>) -> Sentence {
     let changes = report.diagnosis.triggers.iter().filter(|it| CHANGES.contains(&it.what.kind));
     let at = |it: &Trigger| {
-        it.what.says.capitalized().text(&format!(" by {}.", second_beside(&it.by, report.end())))
+        Sentence::from(format!("By {}, ", second_beside(&it.by, report.end())))
+            .then(&with_effect(it, chains))
+            .text(".")
     };
     changes.rev().take(OTHERS).fold(Sentence::default(), |later, it| joined(at(it), &later))
 }

@@ -17,9 +17,6 @@ use crate::report::{
 use crate::words::duration_ms;
 use nats_hindsight_checks::causes::CHANGES;
 
-/// Columns up to which the sentence of an event gains a further clause or a detail.
-const COLUMNS: usize = 110;
-
 /// Findings that say the same of their subjects.
 pub(super) struct Clause<'a> {
     /// At least one.
@@ -57,7 +54,7 @@ impl<'a> Clause<'a> {
     }
 
     /// The same after the clause of its cause, whose subjects it does not name again.
-    fn short_after(&self, named: &[&Subject]) -> Sentence {
+    pub(super) fn short_after(&self, named: &[&Subject]) -> Sentence {
         if named != subjects(&self.findings) {
             return self.short();
         }
@@ -66,7 +63,7 @@ impl<'a> Clause<'a> {
         self.first().claim.short(&pronoun, several, self.is_over())
     }
 
-    fn has_detail(&self) -> bool {
+    pub(super) fn has_detail(&self) -> bool {
         common_detail(&self.findings, &self.named()).is_some()
             || self.findings.iter().all(|it| it.claim.circumstances().reason.is_none())
     }
@@ -243,21 +240,6 @@ impl<'a> Told<'a> {
         CHANGES.contains(&self.root()?.kind).then_some(clause)
     }
 
-    /// Its sentence, with a change just before it unless it began with one.
-    pub(super) fn sentence_after_change(&self) -> Sentence {
-        let is_change = self.root().is_some_and(|root| CHANGES.contains(&root.kind));
-        match self
-            .precedents()
-            .into_iter()
-            .find(|it| it.ms <= JUST_BEFORE_MS && it.change.kind != Trouble::Elections)
-        {
-            Some(precedent) if !is_change => {
-                self.without_details().text(". It began ").then(&after(precedent))
-            }
-            _ => self.sentence(),
-        }
-    }
-
     /// The findings that show when it began. A cause that was only seen later has begun with its first effect.
     pub(super) fn earliest(&self) -> Vec<&'a Finding> {
         let origin = self.origin();
@@ -279,89 +261,6 @@ impl<'a> Told<'a> {
         let verb = if self.offline.len() > 1 { " are offline" } else { " is offline" };
         (!self.offline.is_empty()).then(|| self.names.of(&self.offline).text(verb))
     }
-
-    /// Cause and effects in one sentence without its full stop: `a3 is down, so service billing is down`.
-    pub(super) fn sentence(&self) -> Sentence {
-        if let ([only], []) = (self.causes.as_slice(), self.effects.as_slice())
-            && self.trigger.is_none()
-            && only.has_detail()
-            && fits(&only.long())
-        {
-            return only.long();
-        }
-        // The reason that Kubernetes gives stands for the detail that did not fit.
-        match self.findings().find_map(|finding| finding.claim.circumstances().reason.as_ref()) {
-            Some(reason) => self.without_details().text(" (").name(reason).text(")"),
-            None => self.without_details(),
-        }
-    }
-
-    /// The subjects of the clause before the worst effect, if there is one such clause.
-    fn named_before(&self) -> Vec<&'a Subject> {
-        match (self.first_effect(), self.trigger, self.causes.as_slice()) {
-            (Some(clause), ..) | (None, None, [clause]) => subjects(&clause.findings),
-            (None, Some(trigger), _) => trigger.what.subjects.iter().collect(),
-            _ => Vec::new(),
-        }
-    }
-
-    fn without_details(&self) -> Sentence {
-        let causes: Vec<Sentence> = self
-            .offline_clause()
-            .into_iter()
-            .chain(self.causes.iter().map(Clause::short))
-            .collect();
-        let mut cause = match (self.trigger, self.causes.as_slice()) {
-            (Some(trigger), _) => trigger.what.says.clone(),
-            // What an edit changed is the point of it.
-            (_, [only]) if only.first().trouble == Trouble::StreamEdit && fits(&only.long()) => {
-                only.long()
-            }
-            _ => Sentence::default().list(&causes, 2, Sentence::then),
-        };
-        if let Some(first) = self.first_effect() {
-            cause = cause.text(", so ").then(&first.short());
-        }
-        let Some((first, rest)) = self.effects.split_first() else {
-            return cause;
-        };
-        let one = cause.text(", so ").then(&first.short_after(&self.named_before()));
-        let second = rest.first().filter(|second| second.severity == first.severity);
-        let two = second.map(|second| one.clone().text(", and ").then(&second.short()));
-        two.filter(fits).unwrap_or(one)
-    }
-}
-
-/// A change that is no longer ago than this at the onset belongs into the headline.
-const JUST_BEFORE_MS: i64 = 20_000;
-
-/// `4 s after stream JOBS was reconfigured`.
-pub(super) fn after(precedent: &Precedent) -> Sentence {
-    let when = if precedent.ms < 1000 {
-        "at about the time when ".to_owned()
-    } else {
-        format!("{} after ", duration_ms((precedent.ms + 500) / 1000 * 1000))
-    };
-    Sentence::from(when).then(&precedent.change.says)
-}
-
-/// The event that the story tells: the first one, unless that was there all along and something has happened since.
-pub(super) fn leading<'t, 'a>(events: &'t [Told<'a>]) -> Option<&'t Told<'a>> {
-    let first = events.first().filter(|event| !event.is_advice)?;
-    let is_news = |event: &&Told<'_>| {
-        !event.is_advice
-            && !event.is_background()
-            && (event.trigger.is_some() || !event.effects.is_empty())
-    };
-    if first.is_background() && first.severity < Severity::Critical {
-        events.iter().find(is_news).or(Some(first))
-    } else {
-        Some(first)
-    }
-}
-
-fn fits(sentence: &Sentence) -> bool {
-    width(&sentence.to_string()) <= COLUMNS
 }
 
 /// Whether the last epoch shows that a finding still lasts.

@@ -3,8 +3,8 @@
 
 use nats_hindsight_model::logs::{Kind, Scene, Server};
 
-use super::Trigger;
 use super::absences::{Absence, Absences};
+use super::{Trigger, majority};
 use crate::engine::episode::{Episode, Period};
 use crate::internal::{Relation, Trouble};
 use crate::report::Subject;
@@ -32,34 +32,26 @@ pub(super) fn decide(
     episodes.retain(|it| {
         !(it.span.is_exact() && is_unresponsive(it) && covers(&all, &it.subject, it.period()))
     });
+    let hidden = majority::out_of_sight(tracks, scene, episodes);
+    let is_open = |all: &[Trigger], server: &Subject, period: Period| {
+        !covers(all, server, period)
+            && !hidden.iter().any(|(it, when)| it == server && when.overlaps(period))
+    };
     for track in tracks {
-        for alone in track.all().filter(|it| it.was_alone && peers_ran(it, track, scene)) {
-            let mut trigger = isolated(
-                &alone.before.subject,
-                began_with_peers(alone, track),
-                "it answered, but had no route to any peer",
-            );
-            trigger.claim = trigger.claim.related(
-                Relation::Affects,
-                peers_away(alone, track).map(|peer| peer.before.subject.clone()),
-            );
-            all.push(trigger);
+        for alone in track.all().filter(|it| it.was_alone) {
+            all.extend(majority::alone(alone, track, scene, episodes));
         }
         for away in track.all().filter(|it| it.was_missed && !it.is_restart() && !it.said_farewell)
         {
             // Seen from a server that is alone, everybody else is away.
             let is_majority = track.all().any(|it| it.was_alone && it.period.overlaps(away.period));
-            if !is_majority && !covers(&all, &away.before.subject, away.period) {
-                let server = &away.before.subject;
-                let has_finding = episodes.iter().any(|it| is_down(it, server, away.period));
-                let undecided = (!has_finding && away.after.is_some())
-                    .then(|| unreachable(server, away.period));
-                all.extend(by_own_log(server, away.period, scene).or(undecided));
+            if !is_majority && is_open(&all, &away.before.subject, away.period) {
+                all.extend(of_absence(away, scene, episodes));
             }
         }
     }
     for episode in episodes.iter().filter(|it| is_unresponsive(it)) {
-        if !covers(&all, &episode.subject, episode.period()) {
+        if is_open(&all, &episode.subject, episode.period()) {
             all.extend(
                 by_own_log(&episode.subject, episode.period(), scene)
                     .filter(|it| it.trouble == Trouble::ServerIsolated),
@@ -81,16 +73,82 @@ pub(super) fn decide(
             all.push(unreachable(server, period));
         }
     }
+    for trigger in &mut all {
+        backdate(trigger, episodes);
+    }
     all
 }
 
-fn is_unresponsive(episode: &Episode) -> bool {
+/// Raft peers miss a server long before its routes close.
+fn backdate(trigger: &mut Trigger, episodes: &[Episode]) {
+    let lead = trigger.period.began() - COMPLAINS_MS..=trigger.period.by;
+    for episode in episodes
+        .iter()
+        .filter(|it| matches!(it.trouble(), Trouble::ReplicaOffline | Trouble::NoLeader))
+    {
+        let period = episode.period();
+        if lead.contains(&period.began())
+            && episode
+                .circumstances()
+                .related_by(Relation::MissingPeer)
+                .any(|peer| trigger.subjects.contains(peer))
+        {
+            trigger.period = Period {
+                after: trigger.period.after.min(period.began() - 1),
+                by: trigger.period.by.min(period.by),
+                ..trigger.period
+            };
+        }
+    }
+}
+
+fn of_absence(away: &Absence, scene: Option<&Scene>, episodes: &[Episode]) -> Option<Trigger> {
+    let server = &away.before.subject;
+    if let Some(decided) = by_own_log(server, away.period, scene) {
+        return Some(decided);
+    }
+    away.after.as_ref()?;
+    if counted_stale(away, episodes) {
+        return Some(isolated(
+            server,
+            away.period,
+            "it kept running, and closed its own routes as stale",
+        ));
+    }
+    let is_said = episodes.iter().any(|it| is_down(it, server, away.period) && is_unresponsive(it));
+    (!is_said).then(|| unreachable(server, away.period))
+}
+
+/// A process that stands still sends no pings, so it finds no connection stale.
+fn counted_stale(away: &Absence, episodes: &[Episode]) -> bool {
+    episodes.iter().any(|it| {
+        it.subject == away.before.subject
+            && it.trouble() == Trouble::StaleConnection
+            && it.circumstances().kind == "links"
+            && !it.span.is_exact()
+            && it.period().overlaps(away.period)
+    })
+}
+
+/// Whether a server that did not answer is known to have worked in that time.
+pub(super) fn kept_running(away: &Absence, scene: Option<&Scene>, episodes: &[Episode]) -> bool {
+    let log = scene.and_then(|scene| scene.server(away.before.subject.short_name()));
+    let kinds = [Kind::RouteClosed, Kind::RouteUnreachable, Kind::Leader, Kind::MetaLeader];
+    let has_logged = log.is_some_and(|log| {
+        !times(log, &kinds, away.period.by + WAKES_MS, away.period.until - 2 * WAKES_MS).is_empty()
+    });
+    !away.is_restart()
+        && !away.said_farewell
+        && (has_logged || (away.after.is_some() && counted_stale(away, episodes)))
+}
+
+pub(super) fn is_unresponsive(episode: &Episode) -> bool {
     episode.trouble() == Trouble::ServerDown
         && episode.circumstances().kind == "unresponsive"
         && episode.span.clock.is_none()
 }
 
-fn is_down(episode: &Episode, server: &Subject, period: Period) -> bool {
+pub(super) fn is_down(episode: &Episode, server: &Subject, period: Period) -> bool {
     episode.subject == *server
         && episode.trouble() == Trouble::ServerDown
         && episode.period().overlaps(period)
@@ -127,34 +185,6 @@ fn logged_cuts(scene: Option<&Scene>, episodes: &[Episode]) -> Vec<Trigger> {
         }
     }
     all
-}
-
-fn peers_away<'a>(alone: &'a Absence, track: &'a Absences) -> impl Iterator<Item = &'a Absence> {
-    track.all().filter(|it| {
-        !it.was_alone
-            && it.period.overlaps(alone.period)
-            && it.before.subject.cluster() == alone.before.subject.cluster()
-    })
-}
-
-/// The last server of a cluster has no routes either.
-fn peers_ran(alone: &Absence, track: &Absences, scene: Option<&Scene>) -> bool {
-    let has_run = |peer: &Absence| {
-        let log = scene.and_then(|scene| scene.server(peer.before.subject.short_name()));
-        let has_logged = log.is_some_and(|log| log.to / 1000 > peer.period.by + WAKES_MS);
-        !peer.is_restart() && !peer.said_farewell && (peer.after.is_some() || has_logged)
-    };
-    match peers_away(alone, track).count() {
-        0 => alone.was_missed,
-        1 => false,
-        _ => peers_away(alone, track).all(has_run),
-    }
-}
-
-/// Routes close long after the peers stopped answering through them.
-fn began_with_peers(alone: &Absence, track: &Absences) -> Period {
-    let first = peers_away(alone, track).chain([alone]).map(|it| it.period).min_by_key(|it| it.by);
-    Period { until: alone.period.until, ..first.unwrap_or(alone.period) }
 }
 
 /// A server that is cut off keeps complaining, and one that hangs logs nothing until it wakes.
@@ -204,7 +234,7 @@ fn link_cut(ends: [Subject; 2], period: Period) -> Trigger {
     Trigger { trouble: Trouble::LinkCut, subjects: ends.into(), claim, period, backlog: None }
 }
 
-fn isolated(server: &Subject, period: Period, because: &str) -> Trigger {
+pub(super) fn isolated(server: &Subject, period: Period, because: &str) -> Trigger {
     let step = Phrase::from("check the network and the firewall between ")
         .subject()
         .text(" and its peers");

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use nats_hindsight_model::rows::tables::{consumer, stream};
+use smol_str::SmolStr;
 
 use super::{Step, Trigger};
 use crate::changes::{Change, Facts, LEADER, State, What};
@@ -30,9 +31,17 @@ pub(super) fn all(
         let found = match (&changes[0].what, &subject) {
             // A server that restarted or lost JetStream deleted nothing, and a deleted stream takes its consumers.
             (What::Disappeared, Subject::Stream { .. } | Subject::Consumer { .. }) => {
-                let is_deleted = changes[0].with_servers.is_empty()
-                    && after.keeps_running(before, &facts.hosts)
-                    && after.has_stream_of(thing);
+                let keeps_running = |name: &SmolStr| {
+                    after.has_jetstream(name)
+                        && step
+                            .contacts
+                            .servers
+                            .get(name)
+                            .and_then(|it| it.start_ms)
+                            .is_some_and(|start| start < facts.seen_ms)
+                };
+                let is_deleted =
+                    facts.hosts.iter().all(keeps_running) && after.has_stream_of(thing);
                 if is_deleted { deletion(&subject, facts) } else { None }
             }
             (_, Subject::Consumer { .. }) => consumer_edit(&changes),

@@ -152,6 +152,26 @@ impl Load {
     }
 }
 
+/// The surge of an account says nothing new beside that of one of its streams.
+pub(super) fn drop_repeated(all: &mut Vec<Trigger>) {
+    let mut of_streams: BTreeMap<Subject, Vec<Period>> = BTreeMap::new();
+    for surge in all.iter().filter(|it| it.trouble == Trouble::MessageSurge) {
+        if let Some(account) = surge
+            .claim
+            .circumstances()
+            .related_by(Relation::Affects)
+            .find(|it| matches!(it, Subject::Account { .. }))
+        {
+            of_streams.entry(account.clone()).or_default().push(surge.period);
+        }
+    }
+    all.retain(|it| {
+        of_streams
+            .get(&it.subjects[0])
+            .is_none_or(|surges| !surges.iter().any(|surge| surge.overlaps(it.period)))
+    });
+}
+
 impl Rate {
     /// The growth per second since the last count. A counter that fell belongs to a new process or a lagging
     /// replica, and its way back up is no surge.

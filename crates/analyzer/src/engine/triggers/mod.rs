@@ -9,6 +9,7 @@
 //! | `backlog` | consumers that fall behind, and why |
 //! | `contacts`, `absences` | who hears whom in one epoch, and who was away over several |
 //! | `connectivity` | whether a server was hung or isolated, or one link was cut |
+//! | `majority` | what only seems lost, from an isolated server or across a cut gateway |
 //! | `operations` | planned work, and the effects that it absorbs |
 
 mod absences;
@@ -17,6 +18,7 @@ mod connectivity;
 mod contacts;
 mod edits;
 mod load;
+mod majority;
 mod operations;
 mod rollouts;
 
@@ -133,10 +135,15 @@ pub(super) fn conclude(
     });
     // Several collectors and sources see the same.
     all.dedup_by(|later, first| {
-        later.trouble == first.trouble
+        let is_same = later.trouble == first.trouble
             && later.subjects == first.subjects
-            && later.period.after < first.period.until
+            && later.period.after < first.period.until;
+        if is_same {
+            first.period = first.period.joined(later.period);
+        }
+        is_same
     });
+    load::drop_repeated(&mut all);
     operations::absorb(&all, episodes);
     all
 }

@@ -36,7 +36,9 @@ pub(super) fn of_servers(
     restarts.sort_by_key(|it| (it.before.subject.cluster(), started(it)));
     let is_next = |a: &&Absence, b: &&Absence| {
         a.before.subject.cluster() == b.before.subject.cluster()
-            && (0..STEP_MS).contains(&(b.period.by - a.period.until))
+            && b.period.by - a.period.until < STEP_MS
+// The replies of an epoch arrive some seconds after its start.
+&& started(a) < Some(b.period.by + ELECTION_MS / 3)
             && started(a).zip(started(b)).is_some_and(|(a, b)| b - a > 1000)
     };
     let mut all: Vec<Trigger> = restarts.chunk_by(is_next).filter_map(rolling).collect();
@@ -72,7 +74,11 @@ fn started(restart: &Absence) -> Option<i64> {
 fn is_orderly(absence: &Absence, scene: Option<&Scene>) -> bool {
     let log = scene.and_then(|scene| scene.server(absence.before.subject.short_name()));
     let Period { after, by, .. } = absence.period;
-    absence.said_farewell
+    // A collector can miss the farewell of the server that it is connected to.
+    let is_upgraded =
+        absence.after.as_ref().is_some_and(|after| after.version != absence.before.version);
+    is_upgraded
+        || absence.said_farewell
         || log.is_some_and(|log| {
             !times(log, &[Kind::LameDuck, Kind::Shutdown], after, by + ELECTION_MS).is_empty()
         })

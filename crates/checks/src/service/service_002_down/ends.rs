@@ -46,6 +46,10 @@ impl End<'_> {
         word(self.reason) == "slow_consumer"
     }
 
+    pub(super) fn is_rejected(&self) -> bool {
+        word(self.reason) == "slow_consumer"
+    }
+
     /// The fact behind it. A server that leaves ends its connections without a word on each, so
     /// that its own farewell is all that was recorded.
     pub(super) fn fact(&self, server: &str) -> Fact {

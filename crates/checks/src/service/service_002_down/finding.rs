@@ -183,7 +183,9 @@ impl Outage<'_> {
         let lost = holders.values().filter(|holder| with.contains(&holder.name)).chain(stopped());
         let leafs = with.iter().chain(stopped().map(|holder| &holder.name));
         let dropped = ends.iter().filter(|end| end.is_slow_consumer()).filter_map(holder_of);
+        let rejected = ends.iter().filter(|end| end.is_rejected()).filter_map(holder_of);
         claim
+            .related(Relation::Implicated, rejected.filter_map(|holder| seat(holder).cluster()))
             .related(Relation::MissingPeer, lost.map(seat))
             .related(
                 Relation::MissingPeer,

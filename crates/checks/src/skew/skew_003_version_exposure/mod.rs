@@ -42,7 +42,7 @@ pub(super) static CHECK: Check = Check {
     thresholds: &[],
     scan: Scan::follow::<VersionExposure>()
         .and_logs(logged::versions::exposure)
-        .finds(Trouble::Drift),
+        .finds(Trouble::VersionHistory),
     page: include_str!("page.md"),
 };
 

@@ -1,0 +1,101 @@
+//! What only seems lost from where the collector stands: one server's view never overrules the majority, and a
+//! server behind a cut gateway or leafnode connection is out of sight.
+
+use nats_hindsight_model::logs::{Kind, Scene};
+
+use super::Trigger;
+use super::absences::{Absence, Absences};
+use super::connectivity::{is_down, is_unresponsive, isolated, kept_running, times};
+use crate::engine::episode::{Episode, Period};
+use crate::internal::{Relation, Trouble};
+use crate::report::Subject;
+
+/// Makes a lost gateway or leafnode connection the cause of the silence behind it, unless something shows that these
+/// servers ended. Returns the servers, each with the time in which it was out of sight.
+pub(super) fn out_of_sight(
+    tracks: &[&Absences],
+    scene: Option<&Scene>,
+    episodes: &mut [Episode],
+) -> Vec<(Subject, Period)> {
+    let has_ended = |silent: &Episode| {
+        let (server, period) = (&silent.subject, silent.period());
+        let log = scene.and_then(|scene| scene.server(server.short_name()));
+        let ends = [Kind::Start, Kind::LameDuck, Kind::Shutdown, Kind::CrashDump, Kind::Fatal];
+        let mut own = tracks
+            .iter()
+            .flat_map(|track| track.all())
+            .filter(|it| it.before.subject == *server && it.period.overlaps(period));
+        !is_unresponsive(silent)
+            || silent.claim.has_cause()
+            || own.any(|it| it.said_farewell || it.is_restart())
+            || log.is_some_and(|log| !times(log, &ends, period.began(), period.until).is_empty())
+    };
+    let mut all = Vec::new();
+    for at in 0..episodes.len() {
+        let link = &episodes[at];
+        if !matches!(link.trouble(), Trouble::GatewayDown | Trouble::LeafDown) {
+            continue;
+        }
+        let is_behind = |it: &&Episode| {
+            link.circumstances()
+                .related_by(Relation::MissingPeer)
+                .any(|server| is_down(it, server, link.period()))
+        };
+        let behind: Vec<&Episode> = episodes.iter().filter(is_behind).collect();
+        if behind.is_empty() || behind.iter().copied().any(has_ended) {
+            continue;
+        }
+        all.extend(behind.iter().map(|it| (it.subject.clone(), it.period())));
+        // The connection is listed until its pings time out.
+        episodes[at].onset =
+            Some(behind.iter().map(|it| it.period()).fold(link.period(), Period::joined));
+        for (relation, _) in &mut episodes[at].claim.circumstances_mut().related {
+            if *relation == Relation::MissingPeer {
+                *relation = Relation::Affects;
+            }
+        }
+    }
+    all
+}
+
+/// The trigger for a server that answered without any route, if its peers kept running. The last server of a cluster
+/// has no routes either. What that server alone concluded about the others is dropped.
+pub(super) fn alone(
+    alone: &Absence,
+    track: &Absences,
+    scene: Option<&Scene>,
+    episodes: &mut Vec<Episode>,
+) -> Option<Trigger> {
+    let server = &alone.before.subject;
+    let is_peer = |it: &&Absence| {
+        !it.was_alone
+            && it.period.overlaps(alone.period)
+            && it.before.subject.cluster() == server.cluster()
+    };
+    let away: Vec<&Absence> = track.all().filter(is_peer).collect();
+    let is_minority = match away.len() {
+        0 => alone.was_missed,
+        1 => false,
+        _ => away.iter().all(|peer| kept_running(peer, scene, episodes)),
+    };
+    if !is_minority {
+        return None;
+    }
+    let period = Period {
+        until: alone.period.until,
+        ..away.iter().map(|it| it.period).fold(alone.period, Period::joined)
+    };
+    let is_away = |peer: &Subject| away.iter().any(|it| it.before.subject == *peer);
+    episodes.retain(|episode| {
+        let mut missing = episode.circumstances().related_by(Relation::MissingPeer).peekable();
+        let is_its_view = match episode.trouble() {
+            Trouble::ServerDown => is_away(&episode.subject),
+            Trouble::NoLeader | Trouble::ReplicaOffline => {
+                missing.peek().is_some() && missing.all(is_away)
+            }
+            _ => false,
+        };
+        !(is_its_view && (period.after..=period.until).contains(&episode.period().by))
+    });
+    Some(isolated(server, period, "it answered, but had no route to any peer"))
+}

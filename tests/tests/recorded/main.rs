@@ -22,6 +22,7 @@ mod cut_tickets;
 mod damage;
 mod deleted;
 mod determinism;
+mod drills;
 mod evidence;
 mod exported;
 mod field;

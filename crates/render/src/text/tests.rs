@@ -124,7 +124,7 @@ fn system(epochs: usize) -> SystemReport {
     };
     SystemReport {
         sources: Vec::new(),
-        diagnosis: nats_hindsight_analyzer::report::Diagnosis::default(),
+        diagnosis: Diagnosis::default(),
         platform: None,
         clock: None,
         logs: Vec::new(),

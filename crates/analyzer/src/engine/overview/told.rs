@@ -10,11 +10,9 @@ use super::events::{is_advice, offline_servers, weight};
 use super::names::{Names, rank};
 use super::says::{common_detail, subjects, with_detail};
 use crate::internal::Trouble;
-use crate::plain::width;
 use crate::report::{
     Event, Finding, Precedent, Root, Sentence, Severity, Subject, SystemReport, Trigger,
 };
-use crate::words::duration_ms;
 use nats_hindsight_checks::causes::CHANGES;
 
 /// Findings that say the same of their subjects.

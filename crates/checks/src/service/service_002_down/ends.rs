@@ -47,7 +47,7 @@ impl End<'_> {
     }
 
     pub(super) fn is_rejected(&self) -> bool {
-        word(self.reason) == "slow_consumer"
+        self.reason == "Authentication Failure"
     }
 
     /// The fact behind it. A server that leaves ends its connections without a word on each, so

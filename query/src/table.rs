@@ -24,9 +24,6 @@ use crate::replay::{Replay, Wanted};
 use crate::systems::Filed;
 use crate::values::schema;
 
-/// Columns of findings that other checks fill.
-const OF_OTHERS: [&str; 2] = ["explained_by", "told_by"];
-
 /// What the tables of the report are made with. It travels with each question.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rules {
@@ -105,16 +102,13 @@ impl Recorded {
     }
 
     /// The checks that can give what is wanted. Each question would cost all of them otherwise.
-    fn codes(&self, columns: &[usize], filters: &[Expr]) -> Option<BTreeSet<String>> {
+    fn codes(&self, filters: &[Expr]) -> Option<BTreeSet<String>> {
         // What was recorded does not depend on any check.
         if self.name() == "epochs" {
             return Some(BTreeSet::new());
         }
-        let wanted = |at: &usize| self.table.table.columns.get(*at);
-        let of_others = |column: &str| OF_OTHERS.contains(&column);
-        if !["findings", "checks", "unknowns"].contains(&self.name())
-            || columns.iter().filter_map(wanted).any(|column| of_others(&column.name))
-        {
+        // A finding can depend on those of other checks, as with planned work or a cut link.
+        if !["checks", "unknowns"].contains(&self.name()) {
             return None;
         }
         filters.iter().find_map(|filter| texts(filter, "code"))
@@ -162,7 +156,7 @@ impl TableProvider for Recorded {
         let (from, to) = moments(filters, "time");
         let wanted = Wanted {
             table: self.name().to_owned(),
-            codes: self.codes(&columns, filters),
+            codes: self.codes(filters),
             columns,
             from: from.filter(|_| !self.table.is_judged()),
             to: to.filter(|_| !self.table.is_judged()),

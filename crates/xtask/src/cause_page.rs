@@ -15,16 +15,21 @@ const HEAD: &str = "\
 Each check declares a class of trouble. A finding is linked to a cause if a row of this table connects their classes,
 their subjects are related as the row says, and the cause did not begin later. The first row that finds a cause counts.
 
-| this | can be caused by | in |
-|---|---|---|
+A class that no check finds is a [trigger](diagnosis.md).
+
+| this | can be caused by | in | when |
+|---|---|---|---|
 ";
 
 pub(crate) fn page() -> String {
     let mut page = HEAD.to_owned();
     for link in LINKS {
+        let when = link
+            .within_ms
+            .map_or_else(|| "while that lasts".to_owned(), |ms| format!("within {} s", ms / 1000));
         let _ = writeln!(
             page,
-            "| {} | {} | {} |",
+            "| {} | {} | {} | {when} |",
             listed(link.effects),
             listed(link.causes),
             link.via.description()

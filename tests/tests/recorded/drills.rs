@@ -79,10 +79,13 @@ fn the_story_begins_with_what_was_injected() {
 #[test]
 fn a_chronic_warning_does_not_change_the_lead() {
     let mut options = Options::default();
-    options.settings.severities.insert("HINT_002".to_owned(), Severity::Warning);
+    options.settings.severities.insert("OPT_SYS_021".to_owned(), Severity::Warning);
     for (drill, expected) in DRILLS {
         let system = analyze([folder(drill)], options.clone());
-        assert!(system.findings.iter().any(|it| it.code == "HINT_002" && it.background), "{drill}");
+        assert!(
+            system.findings.iter().any(|it| it.code == "OPT_SYS_021" && it.background),
+            "{drill}"
+        );
         assert_eq!(root(&system), expected, "{drill}");
     }
 }

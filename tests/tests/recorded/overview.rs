@@ -80,7 +80,7 @@ fn what_a_lost_server_takes_along_stands_below_it() {
     let event = &system.events[0];
     assert_eq!((&event.root, event.rows[1].as_slice()), (&lost.id, &[down.id.clone()][..]));
     let headline = system.headline.says.to_string();
-    assert_eq!(headline, "a3 was down, so service billing was down.");
+    assert_eq!(headline, "a3 was hung or cut off, so service billing was down.");
     assert!(system.headline.since.to_string().starts_with("between 12:20:55 and 12:20:58"));
 }
 

@@ -108,7 +108,8 @@ fn assert_one_event(system: &SystemReport, case: &str) {
     assert_eq!(system.headline.first_step, first.says, "{case}");
     assert!(!first.run.command.is_empty() && !story.cause.is_empty(), "{case}");
     let about = finding(system, id);
-    if about.closed.is_some() && !about.momentary {
+    // The step of a trigger is about a cause that is known.
+    if about.closed.is_some() && !about.momentary && about.root_cause.is_none() {
         assert!(first.says.to_string().starts_with("to find the cause"), "{case}: {}", first.says);
     }
 }
@@ -132,7 +133,10 @@ fn no_effect_began_before_its_cause() {
         for effect in system.findings.iter().filter(|finding| finding.told_by.is_none()) {
             for id in effect.explained_by.iter().chain(&effect.also_explained_by) {
                 let good = finding(system, id).opened.last_good.as_ref();
-                let is_later = good.is_some_and(|good| good.epoch >= effect.opened.moment.epoch);
+                let is_later = match &finding(system, id).onset {
+                    Some(onset) => *onset > effect.opened.moment.time,
+                    None => good.is_some_and(|good| good.epoch >= effect.opened.moment.epoch),
+                };
                 // Advice goes with what would be acted on first.
                 let is_advice =
                     effect.code.starts_with("OPT_") && effect.worst_severity == Severity::Info;

@@ -243,9 +243,10 @@ impl Episode {
         // An event that is counted between epochs cannot show in the first one.
         let always_repeats = self.claim.is_event()
             && opened.moment.epoch <= 1
-            && self.changes.len() == 1
+            && self.changes.iter().all(|change| change.face == self.changes[0].face)
             && !self.span.is_exact();
-        let has_risen = self.onset.is_none()
+        let has_risen = !always_repeats
+            && self.onset.is_none()
             && self.changes.first().is_some_and(|first| first.severity < self.worst_severity());
         let was_there = is_first_look || always_repeats || self.period().by <= start_ms;
         let goes_on = closed.is_none() && (!self.claim.is_event() || last_seen.epoch > 2);

@@ -173,9 +173,9 @@ impl Attendance {
         !self.answered(server) && (self.members.get(server).is_some_and(is_silent) || is_unlisted())
     }
 
-    /// Whether a server runs without JetStream, although the meta leader still counts on it.
-    pub(super) fn has_lost_jetstream(&self, server: &str) -> bool {
-        self.without_jetstream.contains(server) && self.members.contains_key(server)
+    /// Whether a process that had JetStream so long ago runs without it now. A new one may be meant to have none.
+    pub(super) fn has_lost_jetstream(&self, server: &str, ago_ms: i64) -> bool {
+        self.without_jetstream.contains(server) && self.age_ms(server) >= Some(ago_ms)
     }
 
     /// The cluster of a server. One that nobody knows is in the only cluster that there is.

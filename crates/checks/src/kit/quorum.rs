@@ -27,6 +27,8 @@ pub(crate) struct Lead {
     leader: SmolStr,
     /// The first epoch in which it led.
     since: Option<Timestamp>,
+    /// The last epoch with a leader.
+    last_led: Option<Timestamp>,
     /// The first epoch without a leader.
     leaderless: Option<Timestamp>,
     members: Vec<SmolStr>,
@@ -43,7 +45,7 @@ impl Lead {
             (self.leader, self.since) = (leader, Some(now));
             self.had_contact = false;
         }
-        self.leaderless = None;
+        (self.last_led, self.leaderless) = (Some(now), None);
         let since = told.or(self.since).unwrap_or(now);
         millis_between(since, now)
     }
@@ -185,7 +187,7 @@ pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judgi
     let known = lead.members.len() as u64;
     let (told, needed) = T::told(seen);
     let size = told.unwrap_or_else(|| T::configured(seen)).max(known);
-    let gone = gone((seen.subject(), &lead.members), seen.attendance(), at);
+    let gone = gone((seen.subject(), lead), seen.attendance(), at);
     let needed = needed.unwrap_or(size / 2 + 1);
     // Those that nobody has ever seen may be out of sight of this recording.
     if size.saturating_sub(gone.len() as u64) < needed {
@@ -210,7 +212,7 @@ pub(crate) fn lost_quorum<T: Grouped>(
     at: &Judging<'_>,
 ) -> Judged {
     let attendance = &entries.attendance;
-    let gone = gone((subject, &lead.members), attendance, at);
+    let gone = gone((subject, lead), attendance, at);
     let (size, members) = (lead.members.len() as u64, &lead.members);
     let (alive, needed) = (size.saturating_sub(gone.len() as u64), size / 2 + 1);
     if alive < needed && size > 0 {
@@ -230,7 +232,7 @@ pub(crate) fn lost_quorum<T: Grouped>(
 
 /// The members of a group whose servers are gone or have lost JetStream. For how long is not known.
 fn gone(
-    (group, members): (&Subject, &[SmolStr]),
+    (group, lead): (&Subject, &Lead),
     attendance: &Attendance,
     at: &Judging<'_>,
 ) -> Vec<Silent> {
@@ -240,8 +242,9 @@ fn gone(
         _ => None,
     };
     let cluster = cluster.filter(|cluster| !cluster.is_empty());
-    let gone = members.iter().filter(|name| {
-        attendance.is_gone(name, cluster, at) || attendance.has_lost_jetstream(name)
+    let led_ms = lead.last_led.map_or(i64::MAX, |time| millis_between(time, at.context.time));
+    let gone = lead.members.iter().filter(|name| {
+        attendance.is_gone(name, cluster, at) || attendance.has_lost_jetstream(name, led_ms)
     });
     gone.map(|name| Silent { name: name.clone(), for_ms: 0 }).collect()
 }

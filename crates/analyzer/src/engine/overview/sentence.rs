@@ -63,8 +63,13 @@ impl<'a> Told<'a> {
             .collect();
         let mut cause = match (self.trigger, self.causes.as_slice()) {
             (Some(trigger), _) => trigger.what.says.clone(),
-            // What an edit changed is the point of it.
-            (_, [only]) if only.first().trouble == Trouble::StreamEdit && fits(&only.long()) => {
+            // What an edit changed, and why JetStream stopped, is the point of it.
+            (_, [only])
+                if matches!(
+                    only.first().trouble,
+                    Trouble::StreamEdit | Trouble::JetstreamUnhealthy
+                ) && fits(&only.long()) =>
+            {
                 only.long()
             }
             _ => Sentence::default().list(&causes, 2, Sentence::then),

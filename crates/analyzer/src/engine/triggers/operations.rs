@@ -38,8 +38,8 @@ pub(super) fn of_servers(
         a.before.subject.cluster() == b.before.subject.cluster()
             && b.period.by - a.period.until < STEP_MS
 // The replies of an epoch arrive some seconds after its start.
-&& started(a) < Some(b.period.by + ELECTION_MS / 3)
-            && started(a).zip(started(b)).is_some_and(|(a, b)| b - a > 1000)
+&& started(a) < b.period.by + ELECTION_MS / 3
+            && started(b) - started(a) > 1000
     };
     let mut all: Vec<Trigger> = restarts.chunk_by(is_next).filter_map(rolling).collect();
     for left in orderly.iter().filter(|it| it.after.is_none()) {
@@ -67,8 +67,9 @@ pub(super) fn of_servers(
     all
 }
 
-fn started(restart: &Absence) -> Option<i64> {
-    restart.after.as_ref()?.start_ms
+/// A process that has just started may have answered no request that tells its start.
+fn started(restart: &Absence) -> i64 {
+    restart.after.as_ref().and_then(|after| after.start_ms).unwrap_or(restart.period.until)
 }
 
 fn is_orderly(absence: &Absence, scene: Option<&Scene>) -> bool {
@@ -176,7 +177,7 @@ fn is_expected(episode: &Episode, work: &Trigger) -> bool {
     is_in_scope
         && has_ended
         && !is_outage
-        && (work.period.after + 1..=work.period.until.saturating_add(ELECTION_MS))
-            .contains(&period.by)
+        && episode.span.opened.moment.epoch > 0
+        && (work.period.after..=work.period.until.saturating_add(ELECTION_MS)).contains(&period.by)
         && known.related_by(Relation::MissingPeer).all(is_worked_on)
 }

@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use super::episode::Episode;
 use super::numbers::Number;
 use super::thinned::{CURVE, Thinned};
-use crate::report::{Amount, Contributor, Limit, Measure, Pause};
+use crate::report::{Amount, Contributor, Limit, LimitStep, Measure, Pause};
 use crate::verdict::{EpochContext, Reading, millis_between};
 
 /// Columns that all subjects without a finding share. Any of them may get one, and most never do.
@@ -16,6 +16,8 @@ const COLUMNS: usize = 400_000;
 const LEAST: usize = 8;
 /// Epochs after which a subject without a finding is forgotten if it is not measured any more.
 const REMEMBERED: usize = 128;
+/// Most steps of a limit.
+const LIMIT_STEPS: usize = 32;
 
 /// What was measured, by check, subject and name of the number.
 #[derive(Default)]
@@ -27,6 +29,28 @@ struct Measured {
     per_second: Option<f64>,
     /// The last epoch in which it was measured for a finding.
     found: Option<usize>,
+    /// Empty until the limit changes.
+    limit_steps: Vec<LimitStep>,
+}
+
+impl Measured {
+    /// Notes that the last reading has another limit than the one before it, and keeps at most so many steps.
+    fn change_limit(&mut self, before: &Reading, epoch: usize, most: usize) {
+        if self.limit_steps.is_empty()
+            && let Some((first, _)) = self.values.first()
+        {
+            self.limit_steps.push(LimitStep { epoch: first, limit: limit_of(before) });
+        }
+        if self.limit_steps.len() >= most {
+            self.limit_steps.remove(0);
+        }
+        self.limit_steps.push(LimitStep { epoch, limit: limit_of(&self.last.0) });
+    }
+}
+
+fn limit_of(reading: &Reading) -> Option<Limit> {
+    let (setting, value) = reading.limit?;
+    Some(Limit { setting: setting.to_owned(), value: Amount(value) })
 }
 
 impl Measures {
@@ -40,7 +64,13 @@ impl Measures {
     ) {
         let quiet = (COLUMNS / self.0.len().max(1)).clamp(LEAST, CURVE);
         let last = (reading, context.time);
-        let new = || Measured { values: Thinned::default(), last, per_second: None, found: None };
+        let new = || Measured {
+            values: Thinned::default(),
+            last,
+            per_second: None,
+            found: None,
+            limit_steps: Vec::new(),
+        };
         let one = self.0.entry((check, subject, reading.name)).or_insert_with(new);
         let (before, at) = std::mem::replace(&mut one.last, last);
         let millis = millis_between(at, context.time);
@@ -49,6 +79,9 @@ impl Measures {
             one.found = Some(context.epoch);
         }
         let most = if one.found.is_some() { CURVE } else { quiet };
+        if before.limit != reading.limit {
+            one.change_limit(&before, context.epoch, most.min(LIMIT_STEPS));
+        }
         one.values.push(context.epoch, reading.value, most);
     }
 
@@ -80,10 +113,8 @@ impl Measures {
             unit: reading.unit,
             last: Amount(reading.value),
             per_second: one.per_second.map(|rate| Amount((rate * 1e3).round() / 1e3)),
-            limit: reading.limit.map(|(setting, value)| Limit {
-                setting: setting.to_owned(),
-                value: Amount(value),
-            }),
+            limit: limit_of(&reading),
+            limit_steps: one.limit_steps.clone(),
             series: one.values.series(epochs, pauses),
             contributors_title: title.unwrap_or_default().to_owned(),
             contributors: contributors.collect(),

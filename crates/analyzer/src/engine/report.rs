@@ -13,6 +13,7 @@ use super::epochs::Epochs;
 use super::fold::Fold;
 use super::intervals::Intervals;
 use super::logs::Logs;
+use super::options::Extent;
 use super::overview::{self, Caveat, Passed, Unread};
 use super::places;
 use super::platform::Objects;
@@ -85,6 +86,14 @@ impl Fold<'_> {
             &caveat.with(evidence.unread, assets),
             &self.passed(last.unwrap_or(0)),
         );
+        if self.extent == Extent::Figures {
+            report.worst_moment = self.figures.worst_moment(
+                &report,
+                &evidence.recorded,
+                &self.presences,
+                &self.names,
+            );
+        }
         report
     }
 

@@ -72,6 +72,11 @@ impl Thinned {
         });
     }
 
+    /// The first epoch with a value, and that value.
+    pub(crate) const fn first(&self) -> Option<Point> {
+        self.first
+    }
+
     /// The last epoch with a value, and that value.
     pub(crate) const fn last(&self) -> Option<Point> {
         self.last

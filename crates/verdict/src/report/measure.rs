@@ -98,6 +98,10 @@ pub struct Measure {
     pub per_second: Option<Amount>,
     /// What it is held against.
     pub limit: Option<Limit>,
+    /// The limits that it had, in order, at most the last 32; absent if the limit never changed.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub limit_steps: Vec<LimitStep>,
     /// Its values over time.
     pub series: Series,
     /// What `contributors` are, such as `Largest streams`; empty if there are none.
@@ -113,6 +117,16 @@ pub struct Limit {
     pub setting: String,
     /// Its value, in the unit of the measure.
     pub value: Amount,
+}
+
+/// The limit of a measure from an epoch on.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[doc(hidden)]
+pub struct LimitStep {
+    /// The first epoch that shows it.
+    pub epoch: usize,
+    /// The limit; null if there was none.
+    pub limit: Option<Limit>,
 }
 
 /// A part of a measured number.

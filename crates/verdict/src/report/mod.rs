@@ -53,6 +53,8 @@ pub use digest::digest;
 pub use digest::fingerprint;
 pub use finding::{Change, Closed, Evidence, Finding, Gap, Moment, Opened, VerdictRun};
 pub use logs::{LineCount, LogRow, UnknownLine};
+#[doc(hidden)]
+pub use measure::LimitStep;
 pub use measure::{Amount, Contributor, Limit, Measure, Series, Unit};
 pub use overview::EventRow;
 pub use overview::{
@@ -313,6 +315,11 @@ pub struct SystemReport {
     /// Its servers, streams and other parts, ranked. Only in a report with figures.
     #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "saved::figure")]
     pub tables: Option<Tables>,
+    /// The rows that the first incident with a resolved problem affected, in its worst epoch: at most 8 of each
+    /// table, without series. Only in a report with figures.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "saved::figure")]
+    pub worst_moment: Option<Tables>,
 }
 
 impl SystemReport {

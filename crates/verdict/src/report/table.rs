@@ -12,7 +12,7 @@ use super::values::{
     AccountValues, ConnectionValues, ConsumerValues, ServerValues, ServiceValues, StreamValues,
 };
 
-/// The parts of a system in the last epoch that the report covers. A table is null if the input has no data for it.
+/// The parts of a system in one epoch. A table is null if the input has no data for it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Tables {
     /// The epoch that the tables show.

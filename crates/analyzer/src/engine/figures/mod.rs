@@ -6,6 +6,7 @@
 //! | `history` | keeps series and peaks of the samples, up to the epoch shown |
 //! | `rows`, `flags` | make rows from the last sample, and mark them with findings |
 //! | `rank`, `tables` | rank the rows, and choose those that are listed |
+//! | `worst` | chooses the worst epoch of an incident that is over, and the rows that it affected |
 //! | `counts`, `notes` | make the overview |
 //! | `logged` | makes tables from logs, where there is no epoch |
 //! | `topology` | makes the map |
@@ -25,11 +26,13 @@ mod rows;
 mod sampler;
 mod tables;
 mod topology;
+mod worst;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use nats_hindsight_model::clusters::Clusters;
+use nats_hindsight_model::intake::EpochIndex;
 use smol_str::SmolStr;
 
 pub(super) use logged::tables_of_logs;
@@ -39,11 +42,12 @@ pub(super) use sampler::{Sampler, shared_columns};
 use super::episode::Episode;
 use super::options::Extent;
 use super::roll::Presence;
-use crate::report::{Overview, Subject, SystemReport};
+use crate::report::{Overview, Subject, SystemReport, Tables};
 use crate::verdict::EpochContext;
 use flags::Flags;
 use history::History;
 use rows::Moment;
+use worst::PastIncident;
 
 /// The samples of one system so far.
 #[derive(Default)]
@@ -51,6 +55,8 @@ pub(super) struct Figures {
     history: History,
     /// The last sample, and its epoch.
     last: Option<(Sample, usize)>,
+    /// The servers whose subject an epoch does not give by itself, by id.
+    seats: BTreeMap<SmolStr, Subject>,
 }
 
 impl Figures {
@@ -70,7 +76,11 @@ impl Figures {
         let seats: BTreeMap<_, _> = seats.collect();
         for one in &mut sample.servers {
             if let Some(&(cluster, server)) = seats.get(&one.id) {
-                one.subject = Subject::Server { cluster: cluster.clone(), server: server.clone() };
+                let seat = Subject::Server { cluster: cluster.clone(), server: server.clone() };
+                if extent == Extent::Figures && seat != one.subject {
+                    self.seats.insert(one.id.clone(), seat.clone());
+                }
+                one.subject = seat;
             }
         }
         if extent != Extent::Findings {
@@ -116,5 +126,35 @@ impl Figures {
         let all_rows = extent == Extent::AllRows;
         report.tables = Some(tables::Maker { moment: &moment, names, pauses, all_rows }.tables());
         report.topology = Some(topology::topology(&moment, names));
+    }
+
+    /// The rows that a past incident affected. Only the events of the report say which epoch was the worst, so that
+    /// one is decoded again.
+    pub(super) fn worst_moment(
+        &self,
+        report: &SystemReport,
+        recorded: &[&EpochIndex],
+        presences: &[Arc<Presence>],
+        names: &BTreeMap<SmolStr, SmolStr>,
+    ) -> Option<Tables> {
+        let incident = PastIncident::of(report, self.last.as_ref()?.1)?;
+        let epoch = incident.worst_epoch;
+        let presence = presences.get(epoch)?;
+        let mut sample = sampler::sample_again(recorded.get(epoch)?);
+        for server in &mut sample.servers {
+            if let Some(seat) = self.seats.get(&server.id) {
+                server.subject.clone_from(seat);
+            }
+        }
+        let moment = Moment {
+            epoch,
+            sample: &sample,
+            presence,
+            history: &self.history,
+            absent: incident.absent(&sample, presence, &self.history),
+            flags: Flags::of(&report.findings, epoch),
+        };
+        let names = sample.names.iter().chain(names).map(|(id, name)| (id.clone(), name.clone()));
+        incident.tables(&moment, &names.collect())
     }
 }

@@ -29,11 +29,7 @@ pub(crate) struct Sampler {
 
 impl Sampler {
     pub(crate) fn new(checks: &[&'static Check], extent: Extent, shown: Option<usize>) -> Self {
-        let own = || {
-            let cache = DecodeCache::default().without_copies();
-            cache.with_layout(Layout::new(read::columns()))
-        };
-        Self { extent, shown, own: (!covers(checks)).then(own), follows_changes: false }
+        Self { extent, shown, own: (!covers(checks)).then(own_cache), follows_changes: false }
     }
 
     /// Also takes the state of each epoch. Unless that is required, it is not worth decoding epochs twice.
@@ -63,10 +59,23 @@ impl Sampler {
         if at.is_multiple_of(GENERATION) {
             cache.next_generation();
         }
-        let (epoch, _) = load(index, &|endpoint| read::ENDPOINTS.contains(endpoint), cache);
-        let joins = JoinCache::with_threads(1);
-        Some(Sample::of(&View::new(&epoch, read::ENDPOINTS, &joins), detail))
+        Some(decode(index, cache, detail))
     }
+}
+
+/// The rows of an epoch that was judged earlier.
+pub(super) fn sample_again(index: &EpochIndex) -> Sample {
+    decode(index, &own_cache(), Detail::Rows)
+}
+
+fn own_cache() -> DecodeCache {
+    DecodeCache::default().without_copies().with_layout(Layout::new(read::columns()))
+}
+
+fn decode(index: &EpochIndex, cache: &DecodeCache, detail: Detail) -> Sample {
+    let (epoch, _) = load(index, &|endpoint| read::ENDPOINTS.contains(endpoint), cache);
+    let joins = JoinCache::with_threads(1);
+    Sample::of(&View::new(&epoch, read::ENDPOINTS, &joins), detail)
 }
 
 /// Whether the checks read every endpoint and every kind of row that a sample needs.

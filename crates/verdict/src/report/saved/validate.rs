@@ -116,7 +116,7 @@ impl Epochs {
         self.histories(system)?;
         system.overview.epoch.iter().try_for_each(|epoch| self.epoch(*epoch))?;
         counts(system.topology.iter().map(|topology| topology.more_leaf_nodes))?;
-        system.tables.iter().try_for_each(|tables| self.tables(tables))
+        system.tables.iter().chain(&system.worst_moment).try_for_each(|tables| self.tables(tables))
     }
 
     fn finding(self, finding: &Finding) -> Checked {
@@ -135,6 +135,8 @@ impl Epochs {
         self.runs(finding.gaps.iter().map(|gap| [gap.from, gap.to]))?;
         finding.evidence.iter().try_for_each(|fact| self.epoch(fact.epoch))?;
         finding.measure.iter().try_for_each(|measure| self.series(&measure.series))?;
+        let mut steps = finding.measure.iter().flat_map(|measure| &measure.limit_steps);
+        steps.try_for_each(|step| self.epoch(step.epoch))?;
         counts([finding.flaps, finding.omitted])
     }
 

@@ -5,6 +5,7 @@ pub mod csv;
 mod files;
 pub mod github;
 pub mod html;
+mod incident;
 pub mod json;
 pub mod jsonl;
 pub mod junit;

@@ -1,8 +1,9 @@
-//! The report as Markdown: a reply that can be pasted into a ticket.
+//! The report as Markdown: a reply that can be pasted into a ticket, or the draft of a post-mortem.
 
 use std::fmt::Write as _;
 
 use crate::advice::{limits, suggestions, title};
+use crate::incident::{Causes, Time};
 use crate::overview::{recorded, when, whole};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Event, Piece, Report, Sentence, Step, SystemReport};
@@ -11,13 +12,14 @@ use nats_hindsight_analyzer::words::capital;
 /// Most rows of findings; further ones are counted.
 const ROWS: usize = 100;
 
-/// For each system its headline, its story with the steps, and a table of its findings.
+/// For each system its headline, its story with a timeline and the steps, and a table of its findings.
 pub fn render(report: &Report) -> String {
     let mut text = String::new();
     let find = |label: &String| report.systems.iter().find(|system| system.system == *label);
     for system in report.worst_first.iter().filter_map(find) {
         head(&mut text, system);
         story(&mut text, system);
+        timeline(&mut text, system);
         if !system.story.steps.is_empty() {
             text.push_str("#### What to do\n\n");
         }
@@ -85,9 +87,12 @@ fn story(text: &mut String, system: &SystemReport) {
         (cause, &story.cause),
         ("When", &story.began),
         ("Effect", &story.effect),
-        ("Also", &story.also),
+        ("Impact", &story.impact),
+        ("Changed", &story.changed),
         ("At the end", &story.at_end),
         ("Certainty", &story.doubt),
+        ("Also", &story.also),
+        ("All along", &story.background),
     ];
     let told = parts.map(|(label, sentence)| (label, sentence.clone()));
     let unproven = system.unproven.iter().map(|one| {
@@ -100,6 +105,48 @@ fn story(text: &mut String, system: &SystemReport) {
         story.good.iter().map(|it| (it.topic.as_str(), it.says.clone())),
     );
     section(text, "Worth knowing", story.notes.iter().map(|note| ("", whole(note))));
+}
+
+/// The stages of the incident of the headline, in the order in which they began.
+fn timeline(text: &mut String, system: &SystemReport) {
+    let causes = Causes::of(system);
+    let Some(chain) = causes.chain() else { return };
+    let mut entries: Vec<(Time<'_>, Sentence)> = Vec::new();
+    for change in &chain.precedents {
+        let says = whole(change.says()).text(" Nothing but the time links this to the incident.");
+        entries.push((change.began(), says));
+    }
+    for stage in &chain.stages {
+        let mut says = whole(&stage.says(system));
+        match stage.cause {
+            Some((cause, link)) => {
+                for other in causes.beside(&chain.stages[cause], link) {
+                    says = says.text(" Also because ").then(other.says()).text(".");
+                }
+            }
+            None if chain.stages.len() > 1 => says = says.text(" This is the cause."),
+            None => {}
+        }
+        if let Some(end) = stage.ended() {
+            says = says.text(&format!(" Over {}.", end.words(system)));
+        }
+        entries.push((stage.began(), says));
+    }
+    // An effect may be seen before its cause is, so the root keeps its place.
+    entries[chain.precedents.len() + 1..].sort_by_key(|(time, _)| time.millis);
+    let _ = writeln!(text, "#### Timeline ({})\n", zone(system));
+    for (time, says) in &entries {
+        let _ = writeln!(text, "- **{}**: {}", escaped(&capital(&time.words(system))), prose(says));
+    }
+    text.push_str(if chain.is_cut {
+        "\nFurther effects are among the findings below.\n\n"
+    } else {
+        "\n"
+    });
+}
+
+const fn zone(system: &SystemReport) -> &'static str {
+    if system.clock.is_some() { "zone not known" } else { "UTC" }
 }
 
 /// A list with a title, unless it is empty.
@@ -138,7 +185,7 @@ fn findings(text: &mut String, system: &SystemReport) {
     if system.events.is_empty() {
         return;
     }
-    let zone = if system.clock.is_some() { "zone not known" } else { "UTC" };
+    let zone = zone(system);
     let _ = write!(
         text,
         "#### Findings\n\n| Severity | Finding | When ({zone}) | Check | ID |\n|---|---|---|---|---|\n"

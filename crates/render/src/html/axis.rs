@@ -83,16 +83,7 @@ impl Axis {
     /// The places of stretches of epochs, which are in order. Each is wide enough to be seen, and those that touch
     /// are one, so that their number is bounded.
     pub(super) fn spans(&self, stretches: impl IntoIterator<Item = [usize; 2]>) -> Vec<(f64, f64)> {
-        let mut spans: Vec<(f64, f64)> = Vec::new();
-        for [first, last] in stretches {
-            let from = self.at(first).min(100.0 - NARROWEST);
-            let to = self.at(last).max(from + NARROWEST);
-            match spans.last_mut() {
-                Some((_, end)) if from <= *end => *end = end.max(to),
-                _ => spans.push((from, to)),
-            }
-        }
-        spans
+        merged(stretches.into_iter().map(|[first, last]| (self.at(first), self.at(last))))
     }
 
     /// Id of the lines behind all bars.
@@ -116,6 +107,17 @@ impl Axis {
         self.at.get(epoch).or(self.at.last()).copied().unwrap_or_default()
     }
 
+    /// The place of a time in milliseconds. One outside the recording is at the nearer end.
+    pub(super) fn at_time(&self, millis: i64) -> f64 {
+        let next = self.times.partition_point(|time| *time < millis);
+        let (Some(before), Some(end)) = (next.checked_sub(1), self.times.get(next)) else {
+            return self.at(next);
+        };
+        let start = self.times[before];
+        let share = ((millis - start) as f64 / (end - start).max(1) as f64).clamp(0.0, 1.0);
+        self.at(before) + share * (self.at(next) - self.at(before))
+    }
+
     pub(super) fn epochs(&self) -> usize {
         self.at.len()
     }
@@ -135,6 +137,20 @@ impl Axis {
         }
         labels
     }
+}
+
+/// Widens stretches between places, which are in order, until they can be seen, and joins those that touch.
+pub(super) fn merged(stretches: impl IntoIterator<Item = (f64, f64)>) -> Vec<(f64, f64)> {
+    let mut spans: Vec<(f64, f64)> = Vec::new();
+    for (from, to) in stretches {
+        let from = from.min(100.0 - NARROWEST);
+        let to = to.max(from + NARROWEST);
+        match spans.last_mut() {
+            Some((_, end)) if from <= *end => *end = end.max(to),
+            _ => spans.push((from, to)),
+        }
+    }
+    spans
 }
 
 /// A number of percent with at most one decimal.

@@ -10,7 +10,7 @@ use nats_hindsight_analyzer::report::{EpochRow, Line, Mark, Pause, Severity, Sys
 use nats_hindsight_analyzer::words::{duration_ms, known, minute_beside, second};
 
 /// Height of a bar by severity, so that severity is more than a colour.
-fn height(word: &str) -> u32 {
+pub(super) fn height(word: &str) -> u32 {
     match word {
         "critical" => 12,
         "warning" => 8,

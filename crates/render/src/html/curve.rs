@@ -12,8 +12,12 @@ use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Amount, Measure, Series, Unit};
 
 /// Height of a curve in pixels, and the room above its highest value, where the name of the limit stands.
-const HEIGHT: f64 = 120.0;
+pub(super) const HEIGHT: f64 = 120.0;
 const HEADROOM: f64 = 20.0;
+/// A changed limit of more than so many times the peak is drawn above the scale, because it would flatten the curve.
+const FAR_ABOVE: f64 = 4.0;
+/// Room for the label of a limit: its width in percent, and its height in pixels.
+const LABEL: (f64, f64) = (40.0, 14.0);
 /// Width and height of a sparkline in pixels.
 const SPARK: (f64, f64) = (56.0, 16.0);
 
@@ -92,12 +96,10 @@ fn gaps(series: &Series, axis: &Axis) -> Vec<[usize; 2]> {
     ends.zip(starts).filter(|(end, start)| end < start).map(<[usize; 2]>::from).collect()
 }
 
-/// The curve of a finding against its limit. `word` is its severity.
-pub(super) fn of_finding(measure: &Measure, word: &str, axis: &Axis) -> Markup {
+/// The curve of a finding against its limit. `word` is its severity, and `marks` are drawn over it.
+pub(super) fn of_finding(measure: &Measure, word: &str, axis: &Axis, marks: &Markup) -> Markup {
     let series = &measure.series;
-    let limit = measure.limit.as_ref();
-    let all = values(series).chain(limit.map(|limit| limit.value.0));
-    let plot = Plot::new(axis, 1000.0, (HEADROOM, HEIGHT), all);
+    let plot = plot_of(measure, axis);
     let label = format!("{} over time", plain::shown(&measure.name));
     html! {
         svg class="bar curve" width="100%" height=(HEIGHT + 8.0) role="img" aria-label=(label) {
@@ -119,12 +121,8 @@ pub(super) fn of_finding(measure: &Measure, word: &str, axis: &Axis) -> Markup {
                 path d=(plot.line(series)) class=(format!("trace {word}")) fill="none" stroke=(colour(word))
                     stroke-width=(if axis.has_dots() { "2" } else { "1.25" }) stroke-linecap="round" stroke-linejoin="round" vector-effect="non-scaling-stroke" {}
             }
-            @if let Some(limit) = limit {
-                @let y = plot.y(limit.value.0);
-                line x2="100%" y1=(y) y2=(y) class="ink" stroke=(colour("ink")) stroke-width="1.5" stroke-dasharray="5 4" {}
-                @let (x, anchor) = plot.free_side(series, y);
-                text class="limit" x=(x) y=(y - 6.0) text-anchor=(anchor) { (plain::shown(&limit.setting)) " " (measure.unit.words(limit.value)) }
-            }
+            (marks)
+            @if measure.limit_steps.is_empty() { (steady_limit(measure, &plot)) } @else { (stepped_limit(measure, &plot)) }
             @if axis.has_dots() {
                 g class=(word) fill=(colour(word)) {
                     @for (epoch, value) in series.runs.iter().flatten() {
@@ -136,6 +134,70 @@ pub(super) fn of_finding(measure: &Measure, word: &str, axis: &Axis) -> Markup {
                 rect class="ink unseen" x=(percent(from)) width=(percent(to - from)) y=(HEIGHT + 3.0) height="5" fill=(colour("ink")) {}
             }
         }
+    }
+}
+
+/// A plot with room for the values of a measure and for its limits.
+fn plot_of<'a>(measure: &Measure, axis: &'a Axis) -> Plot<'a> {
+    let peak = values(&measure.series).fold(0.0, f64::max);
+    let steps = measure.limit_steps.iter().filter_map(|step| step.limit.as_ref());
+    let (near, far): (Vec<f64>, Vec<f64>) = steps
+        .chain(&measure.limit)
+        .map(|limit| limit.value.0)
+        .partition(|limit| measure.limit_steps.is_empty() || *limit <= peak * FAR_ABOVE);
+    let top = if far.is_empty() { HEADROOM } else { 2.0 * HEADROOM };
+    Plot::new(axis, 1000.0, (top, HEIGHT), values(&measure.series).chain(near))
+}
+
+fn steady_limit(measure: &Measure, plot: &Plot<'_>) -> Markup {
+    let Some(limit) = &measure.limit else { return html! {} };
+    let y = plot.y(limit.value.0);
+    // Before the first value, there may have been another limit or none.
+    let first = measure.series.runs.iter().flatten().next().map_or(0, |(epoch, _)| *epoch);
+    let (x, anchor) = if first > 0 { ("98%", "end") } else { plot.free_side(&measure.series, y) };
+    html! {
+        line x1=(percent(plot.axis.at(first).min(97.0))) x2="100%" y1=(y) y2=(y) class="ink" stroke=(colour("ink")) stroke-width="1.5" stroke-dasharray="5 4" {}
+        text class="limit" x=(x) y=(y - 6.0) text-anchor=(anchor) { (plain::shown(&limit.setting)) " " (measure.unit.words(limit.value)) }
+    }
+}
+
+/// A limit that changed. The line is missing while there was none, and a step has a label if there is room for it.
+fn stepped_limit(measure: &Measure, plot: &Plot<'_>) -> Markup {
+    let (mut path, mut labels) = (String::new(), Vec::new());
+    let mut taken: Vec<(f64, f64)> = Vec::new();
+    let mut pen = 'M';
+    for (at, step) in measure.limit_steps.iter().enumerate() {
+        let Some(limit) = &step.limit else {
+            pen = 'M';
+            continue;
+        };
+        let end = measure.limit_steps.get(at + 1).map_or(plot.axis.epochs(), |next| next.epoch);
+        let is_off_scale = limit.value.0 > plot.high;
+        let y = if is_off_scale { HEADROOM } else { plot.y(limit.value.0) };
+        let _ = write!(path, "{pen}{},{y}H{}", plot.x(step.epoch), plot.x(end));
+        pen = 'L';
+        let from = plot.axis.at(step.epoch);
+        let (x, anchor, left) = if from + LABEL.0 > 100.0 {
+            (plot.axis.at(end) - 1.0, "end", plot.axis.at(end) - LABEL.0)
+        } else {
+            (from + 1.0, "start", from)
+        };
+        if taken.iter().all(|it| (it.0 - left).abs() >= LABEL.0 || (it.1 - y).abs() >= LABEL.1) {
+            taken.push((left, y));
+            labels.push(html! {
+                text class="limit" x=(percent(x)) y=(y - 6.0) text-anchor=(anchor) {
+                    (plain::shown(&limit.setting)) " " (measure.unit.words(limit.value))
+                    @if is_off_scale { " (off scale)" }
+                }
+            });
+        }
+    }
+    html! {
+        svg height=(HEIGHT) viewBox=(format!("0 0 1000 {HEIGHT}")) preserveAspectRatio="none" overflow="visible" {
+            path d=(path) class="ink stepped" fill="none" stroke=(colour("ink")) stroke-width="1.5" stroke-dasharray="5 4"
+                vector-effect="non-scaling-stroke" {}
+        }
+        @for label in labels { (label) }
     }
 }
 
@@ -162,7 +224,8 @@ impl Plot<'_> {
 /// The values that get a line and a label: zero, the limit or the peak, and half of it, as far as they have room.
 fn levels(measure: &Measure, plot: &Plot<'_>) -> Vec<f64> {
     let limit = measure.limit.as_ref().map(|limit| limit.value.0);
-    let top = limit.filter(|limit| *limit >= plot.high / 2.0).unwrap_or(plot.high);
+    let top =
+        limit.filter(|limit| (plot.high / 2.0..=plot.high).contains(limit)).unwrap_or(plot.high);
     let half = Some(top / 2.0).filter(|half| measure.unit != Unit::Count || half.fract() == 0.0);
     let mut levels = vec![0.0];
     for value in [top, plot.high, plot.low].into_iter().chain(half) {

@@ -36,7 +36,7 @@ pub(super) fn finding(page: &Page<'_>, finding: &Finding, place: Place) -> Marku
         div class="body" id=(format!("f-{}", finding.id)) {
             @if let Some(measure) = &finding.measure {
                 div class="words" { (what) (steps(finding)) }
-                (measure::figure(page, measure, finding.weight().as_str()))
+                (measure::figure(page, finding, measure))
             } @else {
                 div class="words" { (what) }
                 div class="figure bare" { div { (steps(finding)) } }

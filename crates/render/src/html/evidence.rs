@@ -49,7 +49,7 @@ pub(super) fn folded(page: &Page<'_>, finding: &Finding) -> Markup {
 }
 
 /// `: varz of a3`, or nothing if there is no evidence.
-fn sources(finding: &Finding) -> String {
+pub(super) fn sources(finding: &Finding) -> String {
     let mut all: Vec<String> = Vec::new();
     for fact in &finding.evidence {
         let source = format!("{} of {}", fact.endpoint.to_lowercase(), fact.source);

@@ -3,21 +3,23 @@
 use maud::{Markup, html};
 
 use super::inline::{colour, prose, says};
-use super::{Page, curve};
+use super::{Page, curve, triggers};
 use nats_hindsight_analyzer::plain;
-use nats_hindsight_analyzer::report::{Amount, Measure, Unit};
+use nats_hindsight_analyzer::report::{Amount, Finding, Measure, Unit};
 
-/// `word` is the severity of the finding.
-pub(super) fn figure(page: &Page<'_>, measure: &Measure, word: &str) -> Markup {
+pub(super) fn figure(page: &Page<'_>, finding: &Finding, measure: &Measure) -> Markup {
     let has_curve =
         !page.axis.is_moment() && curve::last(&measure.series).is_some() && page.room.take_curve();
+    let markers = if has_curve { triggers::of(page, finding) } else { Vec::new() };
+    let word = finding.weight().as_str();
     html! {
         div.figure.bare[!has_curve] {
-            @if has_curve { (curve::of_finding(measure, word, &page.axis)) }
+            @if has_curve { (curve::of_finding(measure, word, &page.axis, &triggers::lines(page, &markers))) }
             p class="last soft" {
                 strong { (measure.unit.words(measure.last)) } " " (plain::shown(&measure.name))
                 @for remark in remarks(page, measure, has_curve) { br; (plain::shown(&remark)) }
             }
+            (triggers::captions(page, &markers))
             (contributors(measure))
         }
     }

@@ -6,6 +6,7 @@
 mod advice;
 mod axis;
 mod bars;
+mod chain;
 mod changes;
 mod curve;
 mod details;
@@ -21,6 +22,7 @@ mod notes;
 mod room;
 mod story;
 mod tables;
+mod triggers;
 
 use std::collections::BTreeMap;
 
@@ -29,6 +31,7 @@ use base64::engine::general_purpose::STANDARD;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use sha2::{Digest, Sha256};
 
+use crate::incident::Causes;
 use crate::overview;
 pub use advice::advice;
 use axis::Axis;
@@ -53,13 +56,22 @@ struct Page<'a> {
     room: &'a Room,
     /// The findings by id.
     findings: BTreeMap<&'a str, &'a Finding>,
+    causes: Causes<'a>,
 }
 
 impl<'a> Page<'a> {
     fn new(report: &'a Report, system: &'a SystemReport, number: usize, room: &'a Room) -> Self {
         let findings =
             system.findings.iter().map(|finding| (finding.id.as_str(), finding)).collect();
-        Self { report, system, number, axis: Axis::of(system, number), room, findings }
+        Self {
+            report,
+            system,
+            number,
+            axis: Axis::of(system, number),
+            room,
+            findings,
+            causes: Causes::of(system),
+        }
     }
 
     /// When an epoch began, as the report has it.
@@ -178,6 +190,7 @@ fn section(page: &Page<'_>, changes: &[Changed]) -> Markup {
             (head::section(page))
             (story::section(page))
             (bars::grid(page.system, &page.axis))
+            (chain::section(page))
             @if has_rest || !page.system.events.is_empty() { (findings::filter(page.system)) }
             (findings::section(page, &changes::row(&changes, &page.axis)))
             // Of one moment, the tables say all that the histories do.
@@ -187,6 +200,7 @@ fn section(page: &Page<'_>, changes: &[Changed]) -> Markup {
             }
             @if !page.axis.is_moment() { (bars::legend()) }
             (notes::unproven(page.system))
+            (tables::worst_moment(page))
             (map::section(page))
             @for grid in &grids { (tables::section(page, grid)) }
             (notes::exceptions(page.system))

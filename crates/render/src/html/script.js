@@ -25,7 +25,7 @@
     if (!isTag(word)) return word.startsWith("at:") || text(every("td", line)).includes(word);
     return every(".mark", line).some((mark) => {
       const label = mark.getAttribute("aria-label");
-      return word === "open" ? /^(critical|warning)$/.test(label) : label.startsWith(word);
+      return word === "open" ? /^(critical|warning)$/.test(label) && !line.closest(".worst") : label.startsWith(word);
     });
   };
   let filtered = false;

@@ -22,10 +22,13 @@ pub(super) fn section(page: &Page<'_>) -> Markup {
         (cause, &story.cause),
         ("When", &story.began),
         ("Effect", &story.effect),
+        ("Impact", &story.impact),
+        ("Changed", &story.changed),
         (if page.axis.is_moment() { "State" } else { "At the end" }, &story.at_end),
         ("Uncertain", &story.doubt),
         // Last, because all parts above are about one event and refer to it as "it".
         ("Also", &story.also),
+        ("All along", &story.background),
     ];
     let mut parts: Vec<_> = parts.into_iter().filter(|(_, part)| !part.is_empty()).collect();
     let title = match parts.len() {

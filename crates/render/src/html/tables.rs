@@ -63,6 +63,26 @@ pub(super) fn section(page: &Page<'_>, grid: &Grid<'_>) -> Markup {
     }
 }
 
+/// The rows that a past incident affected, as they were at its worst.
+pub(super) fn worst_moment(page: &Page<'_>) -> Markup {
+    let Some(tables) = &page.system.worst_moment else { return html! {} };
+    let kinds = [Kind::Servers, Kind::Streams, Kind::Consumers, Kind::Accounts, Kind::Services];
+    let grids = kinds.into_iter().filter_map(|kind| layout(tables, kind, Medium::Page));
+    html! {
+        @for grid in grids.filter(says_something) {
+            @let rows: Vec<_> = grid.lines.chunks(1).take(page.room.of(FOLDED).max(1)).collect();
+            div class="table worst" {
+                header class="title" {
+                    h3 { "Affected " (grid.kind.name()) " at the worst moment" } " "
+                    p class="soft" { (says(&grid.caption)) " at " (page.time(tables.epoch)) "." }
+                }
+                (table(page, &grid.columns, &rows))
+                @if let Some(rest) = &grid.rest { p class="wide soft" { (rest) } }
+            }
+        }
+    }
+}
+
 /// What the cells of a column have in common.
 #[derive(Clone, Copy)]
 struct Style {

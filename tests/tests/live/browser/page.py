@@ -254,7 +254,7 @@ def test_map_of_gateways_and_leaf_nodes(browser):
 
 
 def table(page, title):
-    return page.locator(".table", has=page.locator("h3", has_text=title))
+    return page.locator(".table:not(.worst)", has=page.locator("h3", has_text=title))
 
 
 def table_rows(page, title):

@@ -1,6 +1,7 @@
 //! The overview, the topology and the tables of a report, and `hindsight show`.
 
 mod command;
+mod incident;
 mod large;
 mod overview;
 mod tables;

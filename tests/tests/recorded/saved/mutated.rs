@@ -130,7 +130,8 @@ fn assert_all_harmless(report: &Report) {
 fn figures(report: &Report) -> usize {
     let of = |system: &SystemReport| {
         let measures = system.findings.iter().filter(|finding| finding.measure.is_some());
-        measures.count() + system.topology.iter().count() + system.tables.iter().count()
+        let tables = system.tables.iter().chain(&system.worst_moment);
+        measures.count() + system.topology.iter().count() + tables.count()
     };
     report.systems.iter().map(of).sum()
 }

@@ -40,7 +40,7 @@ pub fn in_a_row(fixture: &str, epoch: usize) -> Recording {
     all
 }
 
-/// What a reader misses in a finding: a short sentence, a certainty, or a first step with a command that only reads.
+/// What a reader misses in a finding: a short sentence, a certainty, or a first step that changes nothing.
 pub fn unclear(finding: &Finding) -> Option<String> {
     let says = finding.says.to_string();
     let texts = finding.says.pieces().iter().filter_map(|piece| match piece {
@@ -48,9 +48,8 @@ pub fn unclear(finding: &Finding) -> Option<String> {
         Piece::Name(_) => None,
     });
     let words: String = texts.collect();
-    let first = finding.commands.first();
-    let can_be_run = first.is_some_and(|first| !first.command.is_empty() && !first.changes);
-    let is_clear = can_be_run
+    let only_reads = finding.commands.first().is_none_or(|first| !first.changes);
+    let is_clear = only_reads
         && !says.is_empty()
         && plain::width(&words) <= 110
         && !finding.sure.because.is_empty()

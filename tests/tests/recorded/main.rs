@@ -65,6 +65,7 @@ mod skew_001;
 mod skew_002;
 mod skew_003;
 mod sources;
+mod steps;
 mod story;
 mod streams;
 mod tickets;

@@ -106,7 +106,7 @@ fn assert_one_event(system: &SystemReport, case: &str) {
     let id = first.finding.as_ref().unwrap();
     assert!(system.events[0].rows.iter().flatten().any(|one| one == id), "{case}: {}", first.says);
     assert_eq!(system.headline.first_step, first.says, "{case}");
-    assert!(!first.run.command.is_empty() && !story.cause.is_empty(), "{case}");
+    assert!(!story.cause.is_empty(), "{case}");
     let about = finding(system, id);
     // The step of a trigger is about a cause that is known.
     if about.closed.is_some() && !about.momentary && about.root_cause.is_none() {
@@ -115,7 +115,7 @@ fn assert_one_event(system: &SystemReport, case: &str) {
 }
 
 #[test]
-fn the_first_step_is_about_the_event_of_the_headline_and_can_be_run() {
+fn the_first_step_is_about_the_event_of_the_headline() {
     for (scenario, judged) in RECORDED.iter() {
         assert_one_event(&judged.report.systems[0], scenario);
     }

@@ -35,7 +35,6 @@ impl Fold<'_> {
                     if self.extent == Extent::Figures {
                         episode.measure =
                             self.measures.of((at, number), &episode, (epochs.count, &self.pauses));
-                        self.figures.add_contributors(&mut episode, &self.names);
                     }
                     all.push(episode);
                 }

@@ -102,11 +102,12 @@ impl Measures {
         let own = self.0.range((check, subject, "")..(check, subject + 1, "")).map(|(_, one)| one);
         let one = own.filter(|one| one.found.is_some()).max_by_key(|one| one.found)?;
         let (reading, _) = one.last;
-        let (title, largest) = finding.claim.largest().filter(|(_, all)| !all.is_empty()).unzip();
-        let contributors = largest.unwrap_or_default().iter().map(|(says, value)| Contributor {
-            says: says.clone(),
-            subject: None,
-            value: Amount(*value as f64),
+        let breakdown =
+            finding.claim.largest().filter(|it| it.unit.is_none_or(|unit| unit == reading.unit));
+        let contributors = breakdown.iter().flat_map(|it| &it.largest).map(|part| Contributor {
+            says: part.says.clone(),
+            subject: part.subject.clone(),
+            value: Amount(part.value as f64),
         });
         Some(Measure {
             name: reading.name.to_owned(),
@@ -116,7 +117,7 @@ impl Measures {
             limit: limit_of(&reading),
             limit_steps: one.limit_steps.clone(),
             series: one.values.series(epochs, pauses),
-            contributors_title: title.unwrap_or_default().to_owned(),
+            contributors_title: breakdown.map_or("", |it| it.title).to_owned(),
             contributors: contributors.collect(),
         })
     }

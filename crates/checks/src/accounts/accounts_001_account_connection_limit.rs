@@ -2,6 +2,7 @@
 
 use nats_hindsight_model::rows::tables::account::detail;
 use nats_hindsight_model::rows::tables::connection::closed;
+use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{AccountDetail, ClosedConnection, ClosedPage};
 use nats_hindsight_model::rows::{Column, Declared, Row};
 
@@ -62,14 +63,24 @@ impl RowCheck for AccountConnectionLimit {
         closed::ACCOUNT.declared(),
         closed::REASON.declared(),
         closed::STOP.declared(),
+        open::KIND.declared(),
+        open::ACCOUNT.declared(),
+        open::NAME.declared(),
+        open::IP.declared(),
     ];
+    const CLIENTS: bool = true;
 
     fn judge(account: &Seen<'_, AccountDetail>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
         let (row, refused) = (account.row()?, refused(account, at));
+        let clients = || account.most_connections(account.sum(detail::CLIENTS).unwrap_or(0));
         // Accounts in configuration files can have limits as well, and only a refused connection shows them.
         if account.context().is_system || row.get(detail::DECODED).is_err() {
             let is_refused = !refused.is_empty();
-            return if is_refused { beyond(refused).into() } else { account.if_ends_are_told() };
+            return if is_refused {
+                beyond(refused).breakdown(clients()).into()
+            } else {
+                account.if_ends_are_told()
+            };
         }
         let (mut has_limit, mut fullest) = (false, None);
         for ((counted, limit, what, setting), open) in LIMITS.into_iter().zip(past) {
@@ -92,6 +103,7 @@ impl RowCheck for AccountConnectionLimit {
             } else {
                 beyond(refused)
             };
+            let bad = if setting == "max_connections" { bad.breakdown(clients()) } else { bad };
             return bad.facts(facts).into();
         }
         if !has_limit {
@@ -144,9 +156,7 @@ fn near(level: Level, what: &str, setting: &str) -> Bad {
 }
 
 fn claim(what: &str, setting: &str) -> Claim {
-    let step = Phrase::from("check who holds the connections of ")
-        .subject()
-        .text(", and close those that are not needed");
+    let step = Phrase::from("close the connections of ").subject().text(" that are not needed");
     let cause = Phrase::from("to find the cause, check which clients connected to ").subject();
     Claim::new(Verb::BE, what, step)
         .run(Command::new("nats server report connections --account={account_id}"))

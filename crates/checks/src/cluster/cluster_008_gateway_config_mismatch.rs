@@ -87,11 +87,9 @@ fn bad(sets: &Sets<'_, '_>, servers: &[Seen<'_, Server>]) -> Result<Bad, Hidden>
         )
     };
     let step = if odd.is_empty() {
-        Phrase::from("compare the gateway blocks of the servers in ").subject()
+        Phrase::from("configure the same gateways on all servers of ").subject()
     } else {
-        Phrase::from("compare the gateway block of ")
-            .names(&odd)
-            .text(" with that of the other servers")
+        Phrase::from("configure the same gateways on ").names(&odd).text(" as on the other servers")
     };
     let claim = Claim::new(Verb::HAVE, "inconsistent gateway configurations", step)
         .run(Command::new("nats server report gateways --cluster={cluster}"))

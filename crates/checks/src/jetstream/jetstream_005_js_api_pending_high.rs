@@ -2,12 +2,13 @@
 
 use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, jetstream, server};
+use nats_hindsight_model::rows::tables::{Server, jetstream, server, stream};
 use nats_hindsight_snapshot::Endpoint;
 
 use crate::check::Check;
 use crate::internal::{Relation, Trouble};
 use crate::jetstream::api;
+use crate::jetstream::api_accounts::AccountGrowth;
 use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::logged;
 use crate::report::{Severity, Subject};
@@ -35,15 +36,18 @@ struct ApiPendingHigh;
 
 impl RowCheck for ApiPendingHigh {
     type Table = Server;
-    type Past = ();
+    type Past = AccountGrowth;
     const COLUMNS: &'static [&'static Declared] = &[
         server::JETSTREAM.declared(),
         server::JS_API_INFLIGHT.declared(),
         jetstream::API_INFLIGHT.declared(),
         jetstream::DOMAIN.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
+        stream::account::API_TOTAL.declared(),
     ];
 
-    fn judge(server: &Seen<'_, Server>, (): &mut (), at: &Judging<'_>) -> Judged {
+    fn judge(server: &Seen<'_, Server>, accounts: &mut AccountGrowth, at: &Judging<'_>) -> Judged {
         if server.row()?.get(server::JETSTREAM).is_err() {
             return Ok(Outcome::NotApplicable);
         }
@@ -59,14 +63,18 @@ impl RowCheck for ApiPendingHigh {
         let (waiting, most) = (told[1], at.settings.count(&INFLIGHT));
         let reading = Reading::count("pending JetStream API requests", waiting);
         at.measure(server.subject(), reading.limit("threshold", most));
+        accounts.look(std::slice::from_ref(server), stream::account::API_TOTAL);
         if waiting < most {
+            accounts.reset();
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("find the account that sends the most JetStream API requests to ")
-            .subject();
+        let step =
+            Phrase::from("reduce the JetStream API requests that the busiest account sends to ")
+                .subject();
         let domain = row.get(jetstream::DOMAIN)?;
         let pending = format!("at least {} pending (threshold {})", number(waiting), number(most));
         let claim = Claim::new(Verb::HAVE, "a backlog of JetStream API requests", step)
+            .breakdown(accounts.largest("Accounts with the most requests"))
             .run(Command::new(api::BY_ACCOUNT))
             .detail(pending.as_str())
             .afterwards(

@@ -1,7 +1,7 @@
 //! `JETSTREAM_007`: JetStream memory storage is full or nearly full.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::tables::{Server, server, stream};
 
 use crate::check::Check;
 use crate::internal::Trouble;
@@ -41,6 +41,11 @@ impl RowCheck for JsMemoryCritical {
         server::JETSTREAM.declared(),
         server::JS_MEMORY.declared(),
         server::JS_MAX_MEMORY.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
+        stream::NAME.declared(),
+        stream::STORAGE.declared(),
+        stream::BYTES.declared(),
     ];
     const OR_STATSZ: bool = true;
 
@@ -48,13 +53,14 @@ impl RowCheck for JsMemoryCritical {
         let level = Level::of_jetstream(server, server::JS_MEMORY, server::JS_MAX_MEMORY)?;
         let storage = (|used| Reading::bytes("memory storage", used), "max_memory_store");
         level.measured(server.subject(), storage, at).judge(&CRITICAL, open, at, |level| {
-            let step = Phrase::from("find the largest memory streams on ")
+            let step = Phrase::from("check whether the largest memory streams on ")
                 .subject()
-                .text(". Limiting or purging them deletes messages");
+                .text(" can be limited or purged, which deletes messages");
             let state = if level.percent() < 100 { "nearly out" } else { "out" };
             let used =
                 format!("{} % of max_memory_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, format!("{state} of JetStream memory storage"), step)
+                .breakdown(server.largest_streams(Storage::Memory))
                 .run(Command::new("nats server report jetstream --host={server}"))
                 .then(server.raise_limit(Storage::Memory))
                 .detail(used.as_str())

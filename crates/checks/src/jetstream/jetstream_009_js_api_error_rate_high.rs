@@ -10,6 +10,7 @@ use smol_str::SmolStr;
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::jetstream::api::{self, Before, Requests};
+use crate::jetstream::api_accounts::AccountGrowth;
 use crate::kit::{
     Bad, ClusterCheck, Frequency, Hidden, Judged, Level, ON_CLUSTERS, Open, Outcome, Seen, WINDOW,
     WITH_STREAMS, Window, scan_clusters,
@@ -47,6 +48,7 @@ const LOOKUPS: u64 = 67;
 #[derive(Default)]
 struct Past {
     before: Before,
+    accounts: AccountGrowth,
     window: Window,
     open: Open,
 }
@@ -62,10 +64,13 @@ impl ClusterCheck for ErrorRateHigh {
         stream::account::API_ERRORS.declared(),
         stream::NAME.declared(),
         stream::ALLOW_DIRECT.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
     ];
     const SINCE_BEFORE: bool = true;
 
     fn judge(servers: &[Seen<'_, Server>], past: &mut Past, at: &Judging<'_>) -> Judged {
+        past.accounts.look(servers, stream::account::API_ERRORS);
         let Some(new) = Requests::since(&mut past.before, servers)? else {
             return Ok(Outcome::NotApplicable);
         };
@@ -76,6 +81,7 @@ impl ClusterCheck for ErrorRateHigh {
         let errors = new.events(new.errors, at).beside(new.total);
         let Some(excess) = past.window.look(errors, Frequency::of(&MIN_ERRORS, at)) else {
             past.open = Open::default();
+            past.accounts.reset();
             return Ok(Outcome::Ok);
         };
         let errors = excess.events;
@@ -88,6 +94,7 @@ impl ClusterCheck for ErrorRateHigh {
         };
         failed.judge(&SHARE, &mut past.open, at, |failed| {
             bad(requests, failed, most, &buckets, servers)
+                .breakdown(past.accounts.largest("Accounts with the most errors"))
         })
     }
 }
@@ -141,12 +148,16 @@ fn bad(
             "in that account, watch the API advisories for the failing requests and their clients";
         let search =
             "to find the cause, search the logs of the applications for JetStream API errors";
-        Claim::new(Verb::HAVE, what, "find the account whose api.errors grows fastest")
-            .run(Command::new(api::BY_ACCOUNT))
-            .then(watch)
-            .run(Command::new(api::ADVISORIES))
-            .detail(detail)
-            .afterwards(search)
+        Claim::new(
+            Verb::HAVE,
+            what,
+            "check the applications of the account with the most new api.errors",
+        )
+        .run(Command::new(api::BY_ACCOUNT))
+        .then(watch)
+        .run(Command::new(api::ADVISORIES))
+        .detail(detail)
+        .afterwards(search)
     };
     let summary = format!(
         "{rate}; servers count \"not found\" as an error, and do not count successful message gets"

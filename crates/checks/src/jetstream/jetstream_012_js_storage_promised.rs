@@ -1,7 +1,7 @@
 //! `JETSTREAM_012`: a server has little or no JetStream file storage left to reserve.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::tables::{Server, server, stream};
 
 use crate::check::Check;
 use crate::internal::Trouble;
@@ -41,6 +41,12 @@ impl RowCheck for JsStoragePromised {
         server::JS_STORAGE.declared(),
         server::JS_RESERVED_STORAGE.declared(),
         server::JS_MAX_STORAGE.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
+        stream::NAME.declared(),
+        stream::STORAGE.declared(),
+        stream::BYTES.declared(),
+        stream::MAX_BYTES.declared(),
     ];
 
     fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
@@ -64,11 +70,13 @@ impl RowCheck for JsStoragePromised {
             let step = if is_reserved {
                 Phrase::from("lower max_bytes of the streams on ").subject().text(". Going below their size deletes messages")
             } else {
-                Phrase::from("find the largest streams on ").subject().text(". Limiting or purging them deletes messages")
+                Phrase::from("check whether the largest streams on ").subject().text(" can be limited or purged, which deletes messages")
             };
+            let largest = if is_reserved { server.largest_reservations() } else { server.largest_streams(Storage::File) };
             let left = if level.percent() < 100 { "little" } else { "no" };
             let taken = format!("{} % of max_file_store {how} ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::HAVE, format!("{left} file storage left for new streams"), step)
+                .breakdown(largest)
                 .run(Command::new("nats server report jetstream --host={server}"))
                 .then(server.raise_limit(Storage::File))
                 .detail(taken.as_str())

@@ -1,7 +1,7 @@
 //! `JETSTREAM_016`: the JetStream file storage of a server is full.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::tables::{Server, server, stream};
 
 use crate::check::Check;
 use crate::internal::Trouble;
@@ -41,6 +41,11 @@ impl RowCheck for JsStorageCritical {
         server::JETSTREAM.declared(),
         server::JS_STORAGE.declared(),
         server::JS_MAX_STORAGE.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
+        stream::NAME.declared(),
+        stream::STORAGE.declared(),
+        stream::BYTES.declared(),
     ];
     const OR_STATSZ: bool = true;
 
@@ -48,13 +53,14 @@ impl RowCheck for JsStorageCritical {
         let level = Level::of_jetstream(server, server::JS_STORAGE, server::JS_MAX_STORAGE)?;
         let storage = (|used| Reading::bytes("file storage", used), "max_file_store");
         level.measured(server.subject(), storage, at).judge(&CRITICAL, open, at, |level| {
-            let step = Phrase::from("find the largest streams on ")
+            let step = Phrase::from("check whether the largest streams on ")
                 .subject()
-                .text(". Limiting or purging them deletes messages");
+                .text(" can be limited or purged, which deletes messages");
             let state = if level.percent() < 100 { "nearly out" } else { "out" };
             let used =
                 format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, format!("{state} of JetStream file storage"), step)
+                .breakdown(server.largest_streams(Storage::File))
                 .run(Command::new("nats server report jetstream --host={server}"))
                 .then(server.raise_limit(Storage::File))
                 .detail(used.as_str())

@@ -1,6 +1,7 @@
 //! Checks about streams, and the servers that keep them.
 
 mod api;
+pub(crate) mod api_accounts;
 mod count;
 mod hint_005_stream_replica_offline;
 mod hint_009_stream_went_back;

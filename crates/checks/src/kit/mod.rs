@@ -12,6 +12,7 @@
 //! | `raft` | the Raft groups of streams, consumers and the meta group |
 //! | `folds` | a long time in a few numbers: still, always, share and rising |
 //! | `window` | counts within a span of time, however often the system is recorded |
+//! | `contributors` | the streams and clients that make up a total |
 //! | `storage` | the JetStream storage limits of a server |
 //! | `cluster`, `routes` | the servers of a cluster together, and the routes between them |
 //! | `clients`, `account_clients`, `user` | the open connections of a server, of an account and of a user |
@@ -27,6 +28,7 @@ mod attendance;
 mod clients;
 mod cluster;
 mod consumer;
+mod contributors;
 mod counter;
 mod ended;
 mod entries;

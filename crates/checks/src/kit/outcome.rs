@@ -11,7 +11,7 @@ use smol_str::SmolStr;
 
 use super::hidden::Hidden;
 use crate::internal::{Circumstances, Relation};
-use crate::report::{Severity, Subject, rfc3339};
+use crate::report::{Breakdown, Severity, Subject, rfc3339};
 use crate::verdict::{Claim, Fact, FindingDraft, Judging};
 
 /// The verdict on a row, or why there is none.
@@ -135,6 +135,11 @@ impl Bad {
     /// Says something else of the subject.
     pub(crate) fn claim(self, claim: Claim) -> Self {
         Self { claim: claim.instead_of(&self.claim), ..self }
+    }
+
+    /// Names the largest contributors to its total.
+    pub(crate) fn breakdown(self, breakdown: Breakdown) -> Self {
+        Self { claim: self.claim.breakdown(breakdown), ..self }
     }
 
     /// Lowers the severity to info.

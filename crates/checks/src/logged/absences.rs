@@ -15,7 +15,7 @@ use super::peers::Peers;
 use super::restarts::find_cause;
 use crate::internal::Relation;
 use crate::report::{Severity, Subject};
-use crate::verdict::{Claim, Command, Episode, Hearing, Phrase, Quote, Verb};
+use crate::verdict::{Claim, Episode, Hearing, Phrase, Quote, Verb};
 
 /// How far the logs of two servers may be apart on the same moment.
 const SLACK: i64 = 5 * SECOND;
@@ -232,7 +232,7 @@ impl<'a> Absence<'a> {
             if end.is_none() && (self.is_stale || is_running) { "unresponsive" } else { "lost" };
         let is_late = self.is_late && end.is_none() && !is_running;
         let severity = if is_ordered || is_late { Severity::Info } else { Severity::Warning };
-        let claim = self.claim(end, &witnesses, is_running).run(Command::new("nats server list"));
+        let claim = self.claim(end, &witnesses, is_running);
         let missed_by: BTreeSet<Subject> =
             self.witnesses.iter().map(|witness| seat(witness)).collect();
         let claim = claim.related(Relation::MissedBy, missed_by);
@@ -263,7 +263,6 @@ impl<'a> Absence<'a> {
     fn claim(&self, end: Option<&End<'_>>, witnesses: &[&str], is_running: bool) -> Claim {
         let down = |detail: Phrase, step: Phrase| {
             Claim::new(Verb::BE, "down", Phrase::from("bring ").subject().text(" back online"))
-                .run(Command::new("nats server list"))
                 .then(step.clone())
                 .at_that_time()
                 .detail(detail)

@@ -7,7 +7,7 @@ use nats_hindsight_model::logs::{Burst, Kind, SECOND, Scene};
 use super::kit::{MINUTE, by_cluster, cluster, first, seat};
 use crate::internal::Relation;
 use crate::report::Severity;
-use crate::verdict::{Claim, Command, Episode, Hearing, Phrase, Verb};
+use crate::verdict::{Claim, Episode, Hearing, Phrase, Verb};
 
 /// `CHANGE_001`.
 pub(crate) fn reloads(scene: &Scene, out: &mut Hearing<'_>) {
@@ -39,7 +39,6 @@ pub(crate) fn reloads(scene: &Scene, out: &mut Hearing<'_>) {
             };
             let claim =
                 Claim::new(Verb::event("reloaded"), what, "check that the change was intended")
-                    .run(Command::new("nats server list"))
                     .together("server configurations")
                     .detail(Phrase::from(times).text(joint).names(&options))
                     .related(Relation::Affects, close.iter().map(|(server, _)| seat(server)));

@@ -7,7 +7,7 @@ use super::kit::{duration, first, place, seat};
 use super::peers::Peers;
 use crate::report::Severity;
 use crate::server::server_008_server_restarted::LOOP;
-use crate::verdict::{Claim, Command, Episode, Hearing, Phrase, Verb};
+use crate::verdict::{Claim, Episode, Hearing, Phrase, Verb};
 
 /// Restarts within the threshold that make a loop.
 const IN_A_LOOP: usize = 3;
@@ -75,9 +75,7 @@ fn claim(verb: Verb, what: &str, (end, start): Restart<'_>) -> Claim {
     } else {
         find_cause(end)
     };
-    let claim = Claim::new(verb, what, step.clone())
-        .at_that_time()
-        .run(Command::new("nats server list --sort=uptime"));
+    let claim = Claim::new(verb, what, step.clone()).at_that_time();
     match end.how {
         How::WithoutNotice => {
             claim.concluded(format!("the log has no shutdown before the start at {}", place(start)))

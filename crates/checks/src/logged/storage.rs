@@ -22,9 +22,9 @@ fn full(scene: &Scene, is_memory: bool, out: &mut Hearing<'_>) {
             "file" => "max_file_store",
             _ => "max_file_store or max_memory_store",
         };
-        let step = Phrase::from("find the largest streams on ")
+        let step = Phrase::from("check whether the largest streams on ")
             .subject()
-            .text(". Limiting or purging them deletes messages");
+            .text(" can be limited or purged, which deletes messages");
         let storage = if is_memory { Storage::Memory } else { Storage::File };
         let version = server.runs.last().and_then(|run| run.banner.version.as_deref());
         let claim = Claim::new(Verb::state("rejects", "reject", "rejected"), "messages", step)

@@ -164,7 +164,6 @@ pub(crate) fn exposure(scene: &Scene, out: &mut Hearing<'_>) {
                 Phrase::default().names(&versions).text(" side by side"),
                 step,
             )
-            .run(Command::new("nats server list"))
             .together("several versions side by side");
             // The last server of the old version was down for some time before its next banner.
             let (from, last) = (mix.banners[0].1.first.time, mix.banners[mix.banners.len() - 1]);

@@ -1,10 +1,11 @@
 //! `META_008`: many JetStream API requests are pending on the meta leader.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{JetStream, jetstream, server};
+use nats_hindsight_model::rows::tables::{JetStream, jetstream, server, stream};
 
 use crate::check::Check;
 use crate::internal::Trouble;
+use crate::jetstream::api_accounts::AccountGrowth;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -30,20 +31,24 @@ struct MetaPendingHigh;
 
 impl RowCheck for MetaPendingHigh {
     type Table = JetStream;
-    type Past = ();
+    type Past = AccountGrowth;
     const COLUMNS: &'static [&'static Declared] = &[
         jetstream::META_LEADER.declared(),
         jetstream::META_PENDING.declared(),
         jetstream::META_PENDING_CHANGES.declared(),
         server::JS_META_PENDING.declared(),
+        stream::account::NAME.declared(),
+        stream::account::API_TOTAL.declared(),
     ];
 
-    fn judge(seen: &Seen<'_, JetStream>, (): &mut (), at: &Judging<'_>) -> Judged {
+    fn judge(seen: &Seen<'_, JetStream>, accounts: &mut AccountGrowth, at: &Judging<'_>) -> Judged {
         let row = seen.row()?;
         let (late, most) = (row.get(jetstream::META_PENDING)?, at.settings.count(&PENDING));
         let reading = Reading::count("pending JetStream API requests", late);
         at.measure(seen.subject(), reading.limit("threshold", most));
+        accounts.look_at_rows(row.below(), stream::account::API_TOTAL);
         if late < most {
+            accounts.reset();
             return Ok(Outcome::Ok);
         }
         // One sample may be a burst of milliseconds, so VARZ, which is asked earlier, has to agree.
@@ -60,9 +65,10 @@ impl RowCheck for MetaPendingHigh {
             Some(_) => ("questions", ", mostly info requests"),
             None => ("requests", ""),
         };
-        let step = "find the account that sends the most JetStream API requests (api.total)";
+        let step = "reduce the JetStream API requests of the busiest account (api.total)";
         let (late, most) = (number(late), number(most));
         let claim = Claim::new(Verb::HAVE, "a backlog of JetStream API requests", step)
+            .breakdown(accounts.largest("Accounts with the most requests"))
             .run(Command::new("nats server request jetstream --accounts"))
             .then(
                 Phrase::from("check the disk latency and the CPU load of the meta leader, ")

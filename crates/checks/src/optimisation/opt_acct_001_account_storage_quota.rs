@@ -11,7 +11,7 @@ use crate::check::Check;
 use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, Judged, Level, ON_JETSTREAM_ACCOUNTS, Open, Outcome, RowCheck, Seen, scan};
 use crate::logged;
-use crate::report::Severity;
+use crate::report::{Breakdown, Severity, Unit};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb};
 use crate::words;
@@ -135,7 +135,9 @@ fn bad(account: &Seen<'_, Account>, quota: &Quota, is_full: bool) -> Bad {
     let claim = Claim::new(verb, what, step.text(cure))
         .run(Command::new("nats stream report"))
         .detail(format!("{percent} % of {place} storage {kind}{tier} ({of_limit})"))
-        .contributors(title, streams(account, quota, is_used))
+        .breakdown(
+            Breakdown::new(title, streams(account, quota, is_used)).of_total(Unit::Bytes, bytes),
+        )
         .afterwards(Phrase::from(afterwards).subject());
     let effect = if is_used { "publishes" } else { "new streams with max_bytes" };
     let summary = format!(

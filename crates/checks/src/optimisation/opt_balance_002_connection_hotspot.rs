@@ -1,6 +1,7 @@
 //! `OPT_BALANCE_002`: a server has far more connections than its peers.
 
 use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use super::balance::{Members, SETTLE_AFTER, is_hot};
@@ -40,7 +41,12 @@ impl RowCheck for ConnectionHotspot {
         server::START.declared(),
         server::NOW.declared(),
         server::JETSTREAM.declared(),
+        open::KIND.declared(),
+        open::ACCOUNT.declared(),
+        open::NAME.declared(),
+        open::IP.declared(),
     ];
+    const CLIENTS: bool = true;
 
     fn judge(seen: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
         let Some(members) = Members::of(seen, false, at)? else {
@@ -55,6 +61,7 @@ impl RowCheck for ConnectionHotspot {
             .subject()
             .text(" know all servers, then rebalance them");
         let claim = Claim::new(Verb::HAVE, "far more connections than its peers", step)
+            .breakdown(seen.most_connections(own))
             .run(Command::new("nats server report connections --host={server}"))
             .detail(format!("{}, against an average of {}", number(own), number(average)));
         members.finding(claim, &members.values(connections)?).into()

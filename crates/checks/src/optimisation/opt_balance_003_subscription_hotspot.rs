@@ -1,6 +1,7 @@
 //! `OPT_BALANCE_003`: a server has far more subscriptions than its peers.
 
 use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{Server, link::route, server};
 use nats_hindsight_snapshot::Endpoint;
 
@@ -43,7 +44,13 @@ impl RowCheck for SubscriptionHotspot {
         server::START.declared(),
         server::NOW.declared(),
         server::JETSTREAM.declared(),
+        open::KIND.declared(),
+        open::ACCOUNT.declared(),
+        open::NAME.declared(),
+        open::IP.declared(),
+        open::SUBSCRIPTIONS.declared(),
     ];
+    const CLIENTS: bool = true;
 
     fn judge(seen: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
         let Some(members) = Members::of(seen, false, at)? else {
@@ -53,10 +60,11 @@ impl RowCheck for SubscriptionHotspot {
         if !is_hot((own, average), [&FACTOR, &LEAST], open, at) {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("find the clients with the most subscriptions on ")
+        let step = Phrase::from("spread the subscribers of ")
             .subject()
-            .text(", and spread them or use wildcards");
+            .text(" over the cluster, or use wildcards");
         let claim = Claim::new(Verb::HAVE, "far more subscriptions than its peers", step)
+            .breakdown(seen.most_subscriptions(own))
             .run(Command::new("nats server report connections --host={server} --sort=subs"))
             .detail(format!("{}, against an average of {}", number(own), number(average)));
         members.finding(claim, &members.values(own_subscriptions)?).into()

@@ -11,7 +11,7 @@ use crate::kit::{
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Command, Judging, Phrase, Verb, millis_between};
+use crate::verdict::{Claim, Judging, Phrase, Verb, millis_between};
 use crate::words::no_less_than;
 
 pub(super) static CHECK: Check = Check {
@@ -65,7 +65,6 @@ impl RowCheck for UnderutilizedServer {
             .subject()
             .text(" for peaks or for redundancy");
         let claim = Claim::new(Verb::BE, "nearly idle", step)
-            .run(Command::new("nats server info {server}"))
             .detail(format!("for {}", no_less_than(millis_between(since, at.context.time))));
         Bad::of(Severity::Info, claim).since(since).gain(1, Gain::Servers).into()
     }

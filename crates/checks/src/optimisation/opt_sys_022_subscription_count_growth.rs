@@ -1,6 +1,7 @@
 //! `OPT_SYS_022`: the subscriptions of an account keep growing while its connections do not.
 
 use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{AccountDetail, account::detail};
 
 use crate::check::Check;
@@ -41,8 +42,17 @@ impl RowCheck for SubscriptionCountGrowth {
     type Table = AccountDetail;
     /// Its subscriptions and its clients.
     type Past = (Rising, Rising);
-    const COLUMNS: &'static [&'static Declared] =
-        &[detail::SUBSCRIPTIONS.declared(), detail::CLIENTS.declared(), detail::NAME.declared()];
+    const COLUMNS: &'static [&'static Declared] = &[
+        detail::SUBSCRIPTIONS.declared(),
+        detail::CLIENTS.declared(),
+        detail::NAME.declared(),
+        open::KIND.declared(),
+        open::ACCOUNT.declared(),
+        open::NAME.declared(),
+        open::IP.declared(),
+        open::SUBSCRIPTIONS.declared(),
+    ];
+    const CLIENTS: bool = true;
 
     fn judge(account: &Seen<'_, AccountDetail>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
         if account.context().is_system {
@@ -61,10 +71,9 @@ impl RowCheck for SubscriptionCountGrowth {
             .filter(|it| it.reaches(at.settings.count(&LEAST), share));
         let has_more_clients = clients?.is_some_and(|it| it.reaches(1, share / 2));
         let Some(rise) = rise.filter(|_| !has_more_clients) else { return Ok(Outcome::Ok) };
-        let step = Phrase::from("find the clients of ")
-            .subject()
-            .text(" with the most subscriptions, and check that they unsubscribe");
+        let step = Phrase::from("check that the clients of ").subject().text(" unsubscribe");
         let claim = Claim::new(Verb::state("keeps", "keep", "kept"), "gaining subscriptions", step)
+            .breakdown(account.most_subscriptions(count))
             .run(Command::new("nats server report connections --account={account_id} --sort=subs"))
             .detail(format!(
                 "from {} to {}, without more connections",

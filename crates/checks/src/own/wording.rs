@@ -5,7 +5,7 @@ use nats_hindsight_model::rows::{Declared, TableKind};
 use super::step::Step;
 use super::template::{self, About, Part, Placeholders};
 use super::{Declaration, Mistake};
-use crate::verdict::{Claim, Phrase, Verb};
+use crate::verdict::{Claim, Command, Phrase, Verb};
 
 /// The verbs that `says` can begin with. The engine needs each in the plural and in the past.
 const VERBS: [(&str, Verb); 16] = [
@@ -74,9 +74,11 @@ impl Wording {
 
     pub(super) fn claim(&self, about: About<'_>) -> Claim {
         let what = template::add(Phrase::default(), &self.what, about, &mut true);
-        // The first command only reads. The engine gives this step the one that shows its subject.
+        // The first command only reads.
         let look = self.steps.first().filter(|step| step.changes);
-        let look = look.map(|_| (Phrase::from("check the state of ").subject(), None));
+        let look = look.map(|_| {
+            (Phrase::from("check the state of ").subject(), Command::showing(about.subject))
+        });
         let mut steps = look.into_iter().chain(self.steps.iter().map(|step| step.about(about)));
         let run = |claim: Claim, command: Option<_>| command.into_iter().fold(claim, Claim::run);
         let (first, command) = steps.next().unwrap_or_default();

@@ -12,7 +12,7 @@ use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, ClusterCheck, Judged, ON_CLUSTERS, Seen, scan_clusters};
 use crate::releases::{Advisory, Exposure, Release, Releases};
 use crate::report::Severity;
-use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Verb};
 use crate::words::quantity;
 
 pub(super) static CHECK: Check = Check {
@@ -89,7 +89,6 @@ impl ClusterCheck for ReleaseAdvisories {
                 .text(&format!("{unsupported}, with {count}")),
             step,
         )
-        .run(Command::new("nats server list"))
         .together("a release with security advisories")
         .detail(
             Phrase::from(if all.len() > 1 { "the worst is " } else { "" })

@@ -8,7 +8,7 @@ use crate::check::Check;
 use crate::internal::{Role, Trouble};
 use crate::kit::{ClusterCheck, Judged, ON_CLUSTERS, Seen, scan_clusters};
 use crate::report::Severity;
-use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_030",
@@ -49,7 +49,6 @@ impl ClusterCheck for ReleaseOutOfSupport {
             Phrase::default().name(&release.to_string()).text(", which is out of support"),
             step,
         )
-        .run(Command::new("nats server list"))
         .together("a release that is out of support")
         .detail(format!("no fixes since {end}"))
         .same_as("HINT_029");

@@ -16,7 +16,7 @@ use crate::internal::{Role, Trouble};
 use crate::kit::{ClusterCheck, Hidden, Judged, ON_CLUSTERS, Seen, scan_clusters};
 use crate::releases::{Defect, Usage};
 use crate::report::Severity;
-use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_031",
@@ -86,7 +86,6 @@ impl ClusterCheck for ReleaseKnownDefect {
                 Phrase::default().name(&release.to_string()).text(", which has a known defect"),
                 step,
             )
-            .run(Command::new("nats server list"))
             .together("a release with a known defect")
             .detail(Phrase::default().name(&defect.what).text(", which concerns ").names(&names));
             let facts = streams

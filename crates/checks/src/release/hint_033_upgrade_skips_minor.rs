@@ -9,7 +9,7 @@ use crate::internal::{Role, Trouble};
 use crate::kit::{Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::releases::Release;
 use crate::report::Severity;
-use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
 
 pub(super) static CHECK: Check = Check {
     code: "HINT_033",
@@ -49,14 +49,9 @@ impl RowCheck for UpgradeSkipsMinor {
             .names(&skipped)
             .text(" for changes that concern ")
             .subject();
-        let claim = Claim::new(Verb::WAS, "upgraded past a minor release", step)
-            .run(Command::new("nats server list"))
-            .detail(
-                Phrase::from("from ")
-                    .name(&before.to_string())
-                    .text(" to ")
-                    .name(&release.to_string()),
-            );
+        let claim = Claim::new(Verb::WAS, "upgraded past a minor release", step).detail(
+            Phrase::from("from ").name(&before.to_string()).text(" to ").name(&release.to_string()),
+        );
         finding(Severity::Info, claim, &[seen], at)
             .columns(Vec::new())
             .detail("skipped", skipped)

@@ -1,12 +1,15 @@
 //! `SERVER_003`: a server has high CPU usage.
 
+use std::collections::BTreeMap;
+
 use nats_hindsight_model::rows::Declared;
+use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::kit::{Bad, Counter, Judged, ON_SERVER_LOAD, Open, Outcome, RowCheck, Seen, scan};
-use crate::report::Severity;
+use crate::report::{Breakdown, Severity};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Unit, Verb};
 use crate::words;
@@ -32,6 +35,8 @@ struct HighCpuUsage;
 struct Load {
     open: Open,
     connections: Counter,
+    /// The messages that each connection has published, by its ID. Only kept during a finding.
+    published: BTreeMap<u64, u64>,
 }
 
 impl RowCheck for HighCpuUsage {
@@ -43,7 +48,14 @@ impl RowCheck for HighCpuUsage {
         server::CORES.declared(),
         server::START.declared(),
         server::TOTAL_CONNECTIONS.declared(),
+        open::KIND.declared(),
+        open::ACCOUNT.declared(),
+        open::NAME.declared(),
+        open::IP.declared(),
+        open::ID.declared(),
+        open::IN_MSGS.declared(),
     ];
+    const CLIENTS: bool = true;
     const OR_STATSZ: bool = true;
 
     fn judge(server: &Seen<'_, Server>, past: &mut Load, at: &Judging<'_>) -> Judged {
@@ -61,6 +73,7 @@ impl RowCheck for HighCpuUsage {
         let usage = Reading::new("CPU", Unit::Percent, percent);
         at.measure(server.subject(), usage.limit("threshold", share));
         if !past.open.reaches(percent, share) {
+            past.published.clear();
             // `gomaxprocs` may be as low as 1. Servers that predate the field are judged by their cores.
             if cpu >= share as f64 && !server.predates(server::PROCESSORS.declared()) {
                 allowed?;
@@ -68,11 +81,12 @@ impl RowCheck for HighCpuUsage {
             return Ok(Outcome::Ok);
         }
         let severity = if lasts { Severity::Warning } else { Severity::Info };
-        let step = Phrase::from("check which clients publish the most to ")
+        let step = Phrase::from("check whether the traffic on ")
             .subject()
-            .text(", and whether any keep reconnecting");
+            .text(" is expected, and whether clients keep reconnecting");
         let cores = words::quantity(processors, "core", "cores");
         let claim = Claim::new(Verb::HAVE, "high CPU usage", step)
+            .breakdown(publishers(server, &mut past.published))
             .run(Command::new(
                 "nats server report connections --host={server} --sort=in-msgs --top=10",
             ))
@@ -96,4 +110,19 @@ impl RowCheck for HighCpuUsage {
             Err(_) => bad.into(),
         }
     }
+}
+
+/// Who published since the previous epoch of the finding. Lifetime counts would blame the oldest connection.
+fn publishers(server: &Seen<'_, Server>, published: &mut BTreeMap<u64, u64>) -> Breakdown {
+    let before = std::mem::take(published);
+    let all = server.per_application(|client| {
+        let (id, count) = (client.row.get(open::ID).ok()?, client.row.get(open::IN_MSGS).ok()?);
+        published.insert(id, count);
+        if before.is_empty() {
+            None
+        } else {
+            count.checked_sub(before.get(&id).copied().unwrap_or(0))
+        }
+    });
+    Breakdown::new("Clients that published the most messages", all).of_sum(Unit::Count)
 }

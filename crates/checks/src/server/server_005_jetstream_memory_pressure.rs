@@ -39,6 +39,10 @@ impl RowCheck for JetstreamMemoryPressure {
         server::JS_MAX_MEMORY.declared(),
         stream::STORAGE.declared(),
         stream::MAX_BYTES.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
+        stream::NAME.declared(),
+        stream::BYTES.declared(),
     ];
     const OR_STATSZ: bool = true;
 
@@ -46,12 +50,13 @@ impl RowCheck for JetstreamMemoryPressure {
         let level = Level::of_jetstream(server, server::JS_MEMORY, server::JS_MAX_MEMORY)?;
         let memory = (|used| Reading::bytes("memory storage", used), "max_memory_store");
         level.measured(server.subject(), memory, at).judge(&SHARE, open, at, |level| {
-            let step = Phrase::from("find the largest memory streams on ")
+            let step = Phrase::from("check whether the largest memory streams on ")
                 .subject()
-                .text(". Limiting or purging them deletes messages");
+                .text(" can be limited or purged, which deletes messages");
             let used =
                 format!("{} % of max_memory_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, "low on JetStream memory storage", step)
+                .breakdown(server.largest_streams(Storage::Memory))
                 .run(Command::new("nats server report jetstream --host={server}"))
                 .then(server.raise_limit(Storage::Memory))
                 .detail(used.as_str())

@@ -2,6 +2,7 @@
 
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::connection::closed;
+use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{Server, server};
 use nats_hindsight_model::version;
 
@@ -54,7 +55,12 @@ impl RowCheck for ConnectionCountHigh {
         closed::STOP.declared(),
         closed::REASON.declared(),
         closed::PENDING.declared(),
+        open::KIND.declared(),
+        open::ACCOUNT.declared(),
+        open::NAME.declared(),
+        open::IP.declared(),
     ];
+    const CLIENTS: bool = true;
 
     fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
         let (used, most) = (server.get(server::CONNECTIONS)?, server.get(server::MAX_CONNECTIONS)?);
@@ -87,6 +93,7 @@ impl RowCheck for ConnectionCountHigh {
 fn too_many(server: &Seen<'_, Server>, verb: Verb, what: &str) -> Claim {
     let step = Phrase::from("check whether an application leaks connections to ").subject();
     let claim = Claim::new(verb, what, step)
+        .breakdown(server.most_connections(server.get(server::CONNECTIONS).unwrap_or(0)))
         .run(Command::new("nats server report connections --host={server}"))
         .afterwards(
             Phrase::from("to find the cause, check which applications opened connections to ")

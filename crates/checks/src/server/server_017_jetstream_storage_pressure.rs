@@ -1,7 +1,7 @@
 //! `SERVER_017`: most of `max_file_store` is reserved by streams.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::tables::{Server, server, stream};
 
 use crate::check::Check;
 use crate::internal::{Role, Trouble};
@@ -40,6 +40,11 @@ impl RowCheck for JetstreamStoragePressure {
         server::JETSTREAM.declared(),
         server::JS_RESERVED_STORAGE.declared(),
         server::JS_MAX_STORAGE.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
+        stream::NAME.declared(),
+        stream::STORAGE.declared(),
+        stream::MAX_BYTES.declared(),
     ];
     const OR_STATSZ: bool = true;
 
@@ -60,6 +65,7 @@ impl RowCheck for JetstreamStoragePressure {
             let reserved =
                 format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::HAVE, what, step)
+                .breakdown(server.largest_reservations())
                 .run(Command::new(
                     "nats server request jetstream --name={server} --streams --config",
                 ))

@@ -61,6 +61,10 @@ impl RowCheck for JetstreamStorageVsConfiguredLimit {
         server::CONFIG_DIGEST.declared(),
         stream::STORAGE.declared(),
         stream::MAX_BYTES.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
+        stream::NAME.declared(),
+        stream::BYTES.declared(),
     ];
     const OR_STATSZ: bool = true;
 
@@ -81,13 +85,14 @@ impl RowCheck for JetstreamStorageVsConfiguredLimit {
                     .subject()
                     .text(" explicitly: the default depends on the free disk space at startup")
             } else {
-                Phrase::from("find the largest streams on ")
+                Phrase::from("check whether the largest streams on ")
                     .subject()
-                    .text(". Limiting or purging them deletes messages")
+                    .text(" can be limited or purged, which deletes messages")
             };
             let used =
                 format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, "low on JetStream file storage", step)
+                .breakdown(server.largest_streams(Storage::File))
                 .run(Command::new("nats server report jetstream --host={server}"))
                 .then(server.raise_limit(Storage::File))
                 .detail(used.as_str())

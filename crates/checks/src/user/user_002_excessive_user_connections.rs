@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, Login, ON_USERS, Outcome, UserCheck, scan_users};
-use crate::report::{Sentence, Severity};
+use crate::report::{Breakdown, Sentence, Severity, Unit};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 use crate::words;
@@ -59,7 +59,10 @@ impl UserCheck for ExcessiveUserConnections {
                     Phrase::from("to find the cause, check which clients connected as ").subject(),
                 )
                 .together("a high number of connections")
-                .contributors("Clients with the most connections", parts)
+                .breakdown(
+                    Breakdown::new("Clients with the most connections", parts)
+                        .of_total(Unit::Count, connections),
+                )
         };
         let bad = if *largest >= most && user.addresses_differ {
             let (client, largest) = (client(name, ip), words::number(*largest));

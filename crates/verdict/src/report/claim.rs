@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::breakdown::Breakdown;
 use super::command::Command;
 use super::phrase::{Phrase, Statement, Verb};
 use super::saved::word::{self, Word};
@@ -15,9 +16,6 @@ use crate::internal::{Circumstances, Relation};
 
 /// Most causes that are kept from earlier epochs. A finding can last for months.
 const EARLIER_CAUSES: usize = 64;
-
-/// Most contributors to a number.
-const CONTRIBUTORS: usize = 3;
 
 /// How sure a finding is.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -52,7 +50,7 @@ pub struct Claim {
     has_cause: bool,
     circumstances: Box<Circumstances>,
     same_as: Vec<&'static str>,
-    contributors: Option<(&'static str, Vec<(Sentence, u64)>)>,
+    contributors: Option<Box<Breakdown>>,
 }
 
 /// A step of a claim.
@@ -191,10 +189,15 @@ impl Claim {
         title: &'static str,
         all: impl IntoIterator<Item = (Sentence, u64)>,
     ) -> Self {
-        let mut largest: Vec<_> = all.into_iter().filter(|(_, value)| *value > 0).collect();
-        largest.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
-        largest.truncate(CONTRIBUTORS);
-        Self { contributors: Some((title, largest)), ..self }
+        self.breakdown(Breakdown::new(title, all))
+    }
+
+    /// The same for contributors that may be shares of a total. The first step then names them.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn breakdown(self, breakdown: Breakdown) -> Self {
+        let contributors = (!breakdown.largest.is_empty()).then(|| Box::new(breakdown));
+        Self { contributors, ..self }
     }
 
     /// Replies state it: in these words instead of their number.
@@ -324,8 +327,8 @@ impl Claim {
 
     /// What makes up the measured number, with its title.
     #[doc(hidden)]
-    pub fn largest(&self) -> Option<(&'static str, &[(Sentence, u64)])> {
-        self.contributors.as_ref().map(|(title, largest)| (*title, largest.as_slice()))
+    pub fn largest(&self) -> Option<&Breakdown> {
+        self.contributors.as_deref()
     }
 
     /// How sure it is, if so many replies are cited.

@@ -59,6 +59,26 @@ impl Command {
         Self { words: words.collect(), account: None, changes: false }
     }
 
+    /// The command for a step that asks for the present state of a subject.
+    #[doc(hidden)]
+    pub fn showing(subject: &Subject) -> Option<Self> {
+        let template = match subject {
+            Subject::LeafNode { .. } => "nats server report leafnodes",
+            Subject::Gateway { .. } => "nats server report gateways",
+            Subject::Service { .. } => "nats service info {service}",
+            Subject::User { .. } => "nats server report connections --account={account_id}",
+            Subject::Account { .. } => "nats server account info {account_id}",
+            Subject::Stream { .. } => "nats stream info {stream}",
+            Subject::Consumer { .. } => "nats consumer info {stream} {consumer}",
+            Subject::MetaGroup { .. } => "nats server report jetstream",
+            Subject::Cluster { .. }
+            | Subject::Server { .. }
+            | Subject::Workload { .. }
+            | Subject::Other => return None,
+        };
+        Some(Self::new(template))
+    }
+
     /// Adds a subcommand or a flag as it is, also if it has spaces or braces.
     #[must_use]
     #[doc(hidden)]

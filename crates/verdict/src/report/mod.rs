@@ -9,6 +9,7 @@
 //! descriptions there.
 
 mod advice;
+mod breakdown;
 mod claim;
 mod command;
 mod coverage;
@@ -40,6 +41,8 @@ use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]
 pub use advice::{Family, Policy, Suggestion};
+#[doc(hidden)]
+pub use breakdown::{Breakdown, Contribution};
 pub use claim::Advice;
 pub use claim::{Certainty, Claim};
 pub use command::{Command, Invocation};

@@ -70,13 +70,13 @@ fn a_lost_server_stands_above_its_effects_and_its_first_step() -> Any<()> {
     let effect = said.lines().position(is_effect).ok_or("no effect")?;
     let cause = says[..effect].iter().rfind(|says| !says.starts_with(' '));
     assert!(cause.is_some_and(|cause| cause.starts_with("a3 is down")), "{said}");
-    let step = says.iter().position(|says| says.starts_with("first step (system account): "));
-    assert!(step.is_some_and(|step| says[step + 1].starts_with("  nats server ")), "{said}");
+    let step = says.iter().position(|says| says.starts_with("first step: "));
+    assert!(step.is_some_and(|step| says[step].contains("a3")), "{said}");
 
     assert!(posted.iter().all(|one| one.as_object().is_some_and(|fields| fields.len() == 1)));
     let of_loss = || posted.iter().map(text).filter(|text| text.contains("] prod: a3 is down"));
     assert!(of_loss().any(|text| text.contains("\n• [warning] the meta group")), "{posted:?}");
-    assert!(of_loss().any(|text| text.contains(": `nats server ")), "{posted:?}");
+    assert!(of_loss().any(|text| text.contains("bring a3 back online")), "{posted:?}");
     Ok(())
 }
 

@@ -28,6 +28,10 @@ pub(super) fn all(
         let first_claim = episode.first_claim.take();
         let mut finding = unworded(episode, links, context.extent);
         show_name(&mut finding.subject, context.names);
+        let contributors = finding.measure.iter_mut().flat_map(|it| &mut it.contributors);
+        for subject in contributors.filter_map(|it| it.subject.as_mut()) {
+            show_name(subject, context.names);
+        }
         findings.push(put_into_words(finding, first_claim.as_deref(), names, context.end));
     }
     findings.order_by(|a, b| order(a).cmp(&order(b)));

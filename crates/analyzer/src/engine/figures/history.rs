@@ -151,7 +151,7 @@ impl History {
     fn add_streams(&mut self, sample: &Sample, place @ (epoch, _): Place) {
         for (stream, values) in sample.streams.described() {
             let known = self.seen(&stream.subject, epoch);
-            known.hold(stream.holders.iter().map(|(server, _)| server));
+            known.hold(stream.holders.iter());
             known.first_bytes = known.first_bytes.or(values.bytes.map(|bytes| (epoch, bytes)));
             known.count("messages", values.messages, place);
         }

@@ -10,11 +10,9 @@
 //! | `counts`, `notes` | make the overview |
 //! | `logged` | makes tables from logs, where there is no epoch |
 //! | `topology` | makes the map |
-//! | `contributors` | names the largest streams in findings about storage |
 //!
 //! Nothing here judges, and nothing here changes what a check sees.
 
-mod contributors;
 mod counts;
 mod flags;
 mod history;
@@ -39,7 +37,6 @@ pub(super) use logged::tables_of_logs;
 pub(super) use read::Sample;
 pub(super) use sampler::{Sampler, shared_columns};
 
-use super::episode::Episode;
 use super::options::Extent;
 use super::roll::Presence;
 use crate::report::{Overview, Subject, SystemReport, Tables};
@@ -87,17 +84,6 @@ impl Figures {
             self.history.add(&sample, context);
         }
         self.last = Some((sample, context.epoch));
-    }
-
-    /// Names what makes up the measure of an episode.
-    pub(super) fn add_contributors(
-        &self,
-        episode: &mut Episode,
-        names: &BTreeMap<SmolStr, SmolStr>,
-    ) {
-        if let Some((sample, _)) = &self.last {
-            contributors::add(episode, sample, names);
-        }
     }
 
     /// Adds the figures to a report whose findings are final.

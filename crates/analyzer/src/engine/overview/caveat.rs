@@ -123,7 +123,7 @@ impl Caveat {
         };
         let (says, run) = if !names.is_empty() {
             let says = Sentence::from("check the process and the log of ").then(&list(&names));
-            (says, in_system("nats server list"))
+            (says, Invocation::default())
         } else if self.unread.troubles().is_some() {
             ("follow up on the errors that the input reports".into(), Invocation::default())
         } else if self.unread.files().is_some() {

@@ -37,16 +37,20 @@ impl Loss<'_> {
     }
 
     fn claim(&self) -> Claim {
-        let list = || Command::new("nats server list");
         if let Some(by) = &self.replaced_by {
             let check =
                 Phrase::from("check that ").name(by).text(" has taken over from ").subject();
-            return Claim::new(Verb::BE, Phrase::from("replaced by ").name(by), check).run(list());
+            return Claim::new(Verb::BE, Phrase::from("replaced by ").name(by), check)
+                .run(Command::new("nats server list"));
         }
-        let log =
-            Phrase::from("to find the cause, search the log of ").subject().text(self.signs());
+        let cause = if self.notice.is_lame_duck() || matches!(self.notice, Notice::Given(_)) {
+            Phrase::from("to find the cause, check which deployment or operator shut down ")
+                .subject()
+        } else {
+            Phrase::from("to find the cause, search the log of ").subject().text(self.signs())
+        };
         let visit = self.visited.filter(|_| self.kind == "lost").map(|cluster| self.visit(cluster));
-        visit.unwrap_or_else(|| self.state()).run(list()).afterwards(log)
+        visit.unwrap_or_else(|| self.state()).afterwards(cause)
     }
 
     /// What a server logs when it ends or stalls in this way.

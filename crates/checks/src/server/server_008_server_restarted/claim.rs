@@ -8,7 +8,7 @@ use crate::internal::Relation;
 use crate::kit::Seen;
 use crate::report::{Subject, rfc3339};
 use crate::server::steps::find_in_log;
-use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Judging, Phrase, Verb};
 use crate::words;
 
 /// The first line that a process logs. The lines before it say how the previous one ended.
@@ -52,5 +52,5 @@ pub(super) fn restarted(
 pub(super) fn read_log(verb: Verb, what: &str) -> Claim {
     let step =
         Phrase::from(format!("read the lines that precede \"{LOGGED}\" in the log of ")).subject();
-    Claim::new(verb, what, step).at_that_time().run(Command::new("nats server list --sort=uptime"))
+    Claim::new(verb, what, step).at_that_time()
 }

@@ -98,10 +98,15 @@ fn claim(skew: &Skew<'_>, stage: Stage) -> Claim {
         Stage::Rolling => {
             Phrase::from("if the change is intended, roll it out to all servers of ").subject()
         }
-        _ if odd.is_empty() => Phrase::from("compare the server configurations of ").subject(),
-        _ => Phrase::from("compare the configuration of ")
+        _ if odd.is_empty() => Phrase::from("choose one value of ")
+            .names(&paths)
+            .text(" for all servers of ")
+            .subject(),
+        _ => Phrase::from("check whether the difference in ")
+            .names(&paths)
+            .text(" on ")
             .names(&odd)
-            .text(" with that of the other servers"),
+            .text(" is intended"),
     };
     let what = Phrase::from("different values for ")
         .sentence(&Sentence::default().names(&paths, MAX_DETAILED));

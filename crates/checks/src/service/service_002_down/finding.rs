@@ -149,14 +149,13 @@ impl Outage<'_> {
             .text(", or start instances of ")
             .subject()
             .text(" on another server");
-        let command = if self.before.leafs.iter().any(|(_, leaf)| with.contains(leaf)) {
-            Command::new("nats server report leafnodes")
+        let claim = down(step, named("unreachable together with "))
+            .afterwards(named("to find the cause, read the log of "));
+        if self.before.leafs.iter().any(|(_, leaf)| with.contains(leaf)) {
+            claim.run(Command::new("nats server report leafnodes"))
         } else {
-            Command::new("nats server list")
-        };
-        down(step, named("unreachable together with "))
-            .run(command)
-            .afterwards(named("to find the cause, read the log of "))
+            claim
+        }
     }
 
     /// How the instances went, with the reasons that the servers give.

@@ -26,8 +26,8 @@ pub(super) struct Terms {
     pub(super) errors: bool,
     /// Whether members hold connections.
     pub(super) connections: bool,
-    /// The command that lists the members.
-    command: &'static str,
+    /// The command that shows the traffic of each member.
+    command: Option<&'static str>,
 }
 
 /// A service and its instances.
@@ -36,7 +36,7 @@ pub(super) const SERVICE: Terms = Terms {
     counts: ["requests", "errors"],
     errors: true,
     connections: false,
-    command: "nats service stats {service}",
+    command: Some("nats service stats {service}"),
 };
 
 /// A cluster and its servers.
@@ -45,7 +45,7 @@ pub(super) const CLUSTER: Terms = Terms {
     counts: ["in_msgs", "out_msgs"],
     errors: false,
     connections: true,
-    command: "nats server list",
+    command: None,
 };
 
 /// The finding of an open window, without the members it concerns.
@@ -63,9 +63,12 @@ pub(super) fn draft(
     let sides = spread(&sides, terms.member, "on");
     let step = Phrase::from("compare the traffic and errors of each version of ").subject();
     let claim = Claim::new(Verb::RUN, Phrase::default().names(&now).text(" side by side"), step)
-        .run(Command::new(terms.command))
         .together("several versions side by side")
         .detail(Phrase::default().sentence(&sides));
+    let claim = match terms.command {
+        Some(command) => claim.run(Command::new(command)),
+        None => claim,
+    };
     FindingDraft {
         severity: Severity::Info,
         claim,

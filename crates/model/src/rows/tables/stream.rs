@@ -39,6 +39,8 @@ pub mod account {
         MEMORY: u64 = "memory" in Bytes;
         /// JetStream API requests that were answered with an error, across all servers.
         API_ERRORS: u64 = "api.errors" is Counter;
+        /// JetStream API requests, across all servers.
+        API_TOTAL: u64 = "api.total" is Counter;
     }
 }
 

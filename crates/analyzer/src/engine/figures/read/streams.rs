@@ -54,9 +54,8 @@ pub(crate) struct Stream {
     pub(crate) subject: Subject,
     /// `None` if it is only named, as in the document of a consumer.
     pub(crate) values: Option<StreamValues>,
-    pub(crate) max_bytes: Option<u64>,
-    /// Names of the servers that report it, with the bytes of their replicas.
-    pub(crate) holders: Vec<(SmolStr, Option<u64>)>,
+    /// Names of the servers that report it.
+    pub(crate) holders: Vec<SmolStr>,
     pub(crate) consumers: Vec<Consumer>,
 }
 
@@ -136,11 +135,7 @@ fn read_stream(key: &StreamKey, joined: &joined::Stream, detail: Detail) -> Stre
             stream: key.name.clone(),
         },
         values,
-        max_bytes: row.and_then(|row| limit(row, stream::MAX_BYTES)),
-        holders: told
-            .iter()
-            .map(|(at, row)| ((*at).clone(), row.get(stream::BYTES).ok()))
-            .collect(),
+        holders: told.iter().map(|(server, _)| (*server).clone()).collect(),
         consumers,
     }
 }

@@ -1,0 +1,113 @@
+//! Which streams and clients make up a total. They only add to a finding, so missing data leaves the list empty and
+//! never changes a verdict.
+
+use std::collections::BTreeMap;
+
+use nats_hindsight_model::rows::Row;
+use nats_hindsight_model::rows::tables::connection::open;
+use nats_hindsight_model::rows::tables::{Account, Server, Stream, server, stream};
+use smol_str::SmolStr;
+
+use super::{Client, Entity, Seen, Storage, client_named};
+use crate::report::{Breakdown, Contribution, Sentence, Subject, Unit};
+
+/// A check that names streams declares JSZ, `server::JETSTREAM`, the name of accounts, and the stream columns read.
+impl Seen<'_, Server> {
+    pub(crate) fn largest_streams(&self, storage: Storage) -> Breakdown {
+        let used = match storage {
+            Storage::File => server::JS_STORAGE,
+            Storage::Memory => server::JS_MEMORY,
+        };
+        Breakdown::new("Largest streams", self.stream_sizes(storage))
+            .of_total(Unit::Bytes, self.get(used).unwrap_or(0))
+    }
+
+    pub(crate) fn largest_reservations(&self) -> Breakdown {
+        let reserved = self.per_stream(|row| {
+            let max_bytes = u64::try_from(row.get(stream::MAX_BYTES).ok()?).ok()?;
+            is_in(row, Storage::File).then_some(max_bytes)
+        });
+        Breakdown::new("Streams that reserve the most", reserved)
+            .of_total(Unit::Bytes, self.get(server::JS_RESERVED_STORAGE).unwrap_or(0))
+    }
+
+    fn stream_sizes(&self, storage: Storage) -> Vec<Contribution> {
+        self.per_stream(|row| if is_in(row, storage) { row.get(stream::BYTES).ok() } else { None })
+    }
+
+    /// A value of each replica on the server. Streams of the same name are told apart by their account.
+    pub(crate) fn per_stream(
+        &self,
+        value: impl Fn(&Row<'_, Stream>) -> Option<u64>,
+    ) -> Vec<Contribution> {
+        let mut by_name: BTreeMap<&SmolStr, BTreeMap<&SmolStr, Row<'_, Stream>>> = BTreeMap::new();
+        for (_, row) in self.replicas().into_iter().flatten() {
+            let account = [stream::account::ID, stream::account::NAME]
+                .into_iter()
+                .find_map(|column| row.above::<Account>().text(column));
+            if let (Some(name), Some(account)) = (row.text(stream::NAME), account) {
+                by_name.entry(name).or_default().insert(account, row);
+            }
+        }
+        let mut all = Vec::new();
+        for (name, namesakes) in by_name {
+            for (&id, row) in &namesakes {
+                let Some(value) = value(row) else { continue };
+                let account = row
+                    .above::<Account>()
+                    .text(stream::account::NAME)
+                    .filter(|it| !it.is_empty())
+                    .unwrap_or(id);
+                let mut says = Sentence::default().name(name);
+                if namesakes.len() > 1 {
+                    says = says.text(" in account ").name(account);
+                }
+                let subject = Subject::Stream {
+                    account: account.clone(),
+                    account_id: id.clone(),
+                    domain: self.context().domain.clone(),
+                    cluster: self.context().cluster.clone(),
+                    stream: name.clone(),
+                };
+                all.push(Contribution { says, subject: Some(subject), value });
+            }
+        }
+        all
+    }
+}
+
+/// A check that names the clients of a server or an account declares `CLIENTS`, and the columns that `clients` asks for.
+impl<T: Entity> Seen<'_, T> {
+    pub(crate) fn most_connections(&self, total: u64) -> Breakdown {
+        Breakdown::new("Clients with the most connections", self.per_application(|_| Some(1)))
+            .of_total(Unit::Count, total)
+    }
+
+    pub(crate) fn most_subscriptions(&self, total: u64) -> Breakdown {
+        let all = self.per_application(|client| client.row.get(open::SUBSCRIPTIONS).ok());
+        Breakdown::new("Clients with the most subscriptions", all).of_total(Unit::Count, total)
+    }
+
+    /// Sums a value over the connections of each name. Those without a name are grouped by address.
+    pub(crate) fn per_application(
+        &self,
+        mut value: impl FnMut(&Client<'_>) -> Option<u64>,
+    ) -> Vec<Contribution> {
+        let mut sums: BTreeMap<Sentence, u64> = BTreeMap::new();
+        for client in self.clients().unwrap_or_default() {
+            let name = client.row.get(open::NAME).unwrap_or_default();
+            let says = match client.row.text(open::IP) {
+                Some(ip) if name.is_empty() => Sentence::from("unnamed clients at ").name(ip),
+                _ => client_named(&name),
+            };
+            let sum = sums.entry(says).or_default();
+            *sum = sum.saturating_add(value(&client).unwrap_or(0));
+        }
+        sums.into_iter().map(Contribution::from).collect()
+    }
+}
+
+fn is_in(row: &Row<'_, Stream>, storage: Storage) -> bool {
+    let name = if storage == Storage::File { "file" } else { "memory" };
+    row.text(stream::STORAGE).is_some_and(|own| own == name)
+}

@@ -4,13 +4,15 @@ use std::sync::Arc;
 
 use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::tables::connection::open;
+use nats_hindsight_model::rows::tables::{Server, server, stream};
 use serde_json::{Value, json};
 
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::kit::{
-    Bad, Hidden, Judged, ON_SERVERS, Outcome, RowCheck, Seen, neighbours, per_cluster, scan,
+    Bad, Hidden, Judged, ON_SERVERS, Outcome, RowCheck, Seen, WITH_STREAMS, neighbours,
+    per_cluster, scan,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -23,6 +25,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server uses much more memory than its peers",
     severity: Severity::Info,
     category: "Saturation",
+    enriching: WITH_STREAMS,
     thresholds: &[&FACTOR, &FLOOR, &WARM],
     scan: scan::<MemoryUsageOutlier>().finds(Trouble::MemoryHigh).marks("memory"),
     page: include_str!("cluster_001_memory_usage_outlier.md"),
@@ -57,7 +60,19 @@ impl RowCheck for MemoryUsageOutlier {
         server::JS_MEMORY.declared(),
         server::CONNECTIONS.declared(),
         server::SUBSCRIPTIONS.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
+        stream::NAME.declared(),
+        stream::STORAGE.declared(),
+        stream::BYTES.declared(),
+        open::KIND.declared(),
+        open::ACCOUNT.declared(),
+        open::NAME.declared(),
+        open::IP.declared(),
+        open::PENDING.declared(),
+        server::JETSTREAM.declared(),
     ];
+    const CLIENTS: bool = true;
 
     fn judge(server: &Seen<'_, Server>, (): &mut (), at: &Judging<'_>) -> Judged {
         let own = server.get(server::MEMORY)?;
@@ -80,12 +95,19 @@ impl RowCheck for MemoryUsageOutlier {
             format!("{}, compared with a median of {}", words::bytes(own), words::bytes(median));
         let claim =
             Claim::new(Verb::state("uses", "use", "used"), "much more memory than its peers", step)
+                .breakdown(server.memory_users())
                 .run(Command::new("nats server list --sort=mem"))
                 .detail(used.as_str())
                 .same_as("HINT_007");
         let summary = format!("the server uses {used} on the other servers of its cluster");
         let others: Vec<Value> = neighbours(server).filter_map(|other| load(&other)).collect();
         Bad::new(Severity::Info, claim, summary)
+            .columns(vec![
+                server::MEMORY.declared(),
+                server::JS_MEMORY.declared(),
+                server::CONNECTIONS.declared(),
+                server::SUBSCRIPTIONS.declared(),
+            ])
             .detail("median", median)
             .detail("neighbours", others)
             .into()

@@ -1,12 +1,14 @@
 //! `CLUSTER_003`: a server has a high number of HA assets.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::tables::{Consumer, Server, consumer, server, stream};
 
 use crate::check::Check;
 use crate::internal::Trouble;
-use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, Outcome, RowCheck, Seen, scan};
-use crate::report::Severity;
+use crate::kit::{
+    Bad, Judged, Level, ON_SERVER_LOAD, Open, Outcome, RowCheck, Seen, WITH_STREAMS, scan,
+};
+use crate::report::{Breakdown, Severity, Unit};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
 use crate::words;
@@ -17,6 +19,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server has a high number of HA assets",
     severity: Severity::Warning,
     category: "Saturation",
+    enriching: WITH_STREAMS,
     thresholds: &[&ASSETS, &SHARE],
     scan: scan::<HighHaAssets>().finds(Trouble::HighCount).marks("ha_assets"),
     page: include_str!("cluster_003_high_ha_assets.md"),
@@ -44,6 +47,11 @@ impl RowCheck for HighHaAssets {
         server::JETSTREAM.declared(),
         server::HA_ASSETS.declared(),
         server::MAX_HA_ASSETS.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
+        stream::NAME.declared(),
+        stream::REPLICAS.declared(),
+        consumer::REPLICAS.declared(),
     ];
     const OR_STATSZ: bool = true;
 
@@ -84,6 +92,7 @@ impl RowCheck for HighHaAssets {
             (Verb::HAVE, "a high number of HA assets")
         };
         let claim = Claim::new(verb, what, step)
+            .breakdown(by_stream(server, assets))
             .run(Command::new("nats server report jetstream --host={server}"))
             .detail(counted.as_str())
             .afterwards(
@@ -94,4 +103,15 @@ impl RowCheck for HighHaAssets {
             );
         Bad::new(Severity::Warning, claim, format!("the server hosts {counted}")).into()
     }
+}
+
+/// Each replicated stream counts with its replicated consumers. A consumer without `num_replicas` has those of its stream.
+fn by_stream(server: &Seen<'_, Server>, assets: u64) -> Breakdown {
+    let all = server.per_stream(|row| {
+        let replicated = row
+            .below::<Consumer>()
+            .filter(|it| it.get(consumer::REPLICAS).is_ok_and(|replicas| replicas != 1));
+        (row.get(stream::REPLICAS).ok()? > 1).then(|| 1 + replicated.count() as u64)
+    });
+    Breakdown::new("Streams with the most assets", all).of_total(Unit::Count, assets)
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use jiff::{SignedDuration, Timestamp};
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::tables::{Server, server, stream};
 use smol_str::SmolStr;
 
 use crate::internal::Relation;
@@ -21,6 +21,9 @@ pub(super) const COLUMNS: &[&Declared] = &[
     server::NOW.declared(),
     server::JS_API_TOTAL.declared(),
     server::JS_API_ERRORS.declared(),
+    stream::account::ID.declared(),
+    stream::account::NAME.declared(),
+    stream::account::API_TOTAL.declared(),
 ];
 
 /// Shows `api.total` and `api.errors` of each account.

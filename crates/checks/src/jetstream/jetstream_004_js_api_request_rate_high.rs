@@ -1,13 +1,15 @@
 //! `JETSTREAM_004`: the JetStream API request rate is high.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::Server;
+use nats_hindsight_model::rows::tables::{Server, stream};
 
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::jetstream::api::{self, Before, Requests};
+use crate::jetstream::api_accounts::AccountGrowth;
 use crate::kit::{
-    ClusterCheck, Frequency, Judged, ON_CLUSTERS, Outcome, Seen, Window, scan_clusters,
+    ClusterCheck, Frequency, Judged, ON_CLUSTERS, Outcome, Seen, WITH_STREAMS, Window,
+    scan_clusters,
 };
 use crate::report::{Severity, Unit};
 use crate::settings::Threshold;
@@ -20,6 +22,7 @@ pub(super) static CHECK: Check = Check {
     title: "the JetStream API request rate is high",
     severity: Severity::Warning,
     category: "Performance",
+    enriching: WITH_STREAMS,
     thresholds: &[&RATE, &MIN_REQUESTS, &BURST],
     scan: scan_clusters::<RequestRateHigh>().finds(Trouble::ApiLoad),
     page: include_str!("jetstream_004_js_api_request_rate_high.md"),
@@ -43,6 +46,7 @@ struct RequestRateHigh;
 #[derive(Default)]
 struct Past {
     before: Before,
+    accounts: AccountGrowth,
     window: Window,
 }
 
@@ -52,6 +56,7 @@ impl ClusterCheck for RequestRateHigh {
     const SINCE_BEFORE: bool = true;
 
     fn judge(servers: &[Seen<'_, Server>], past: &mut Past, at: &Judging<'_>) -> Judged {
+        past.accounts.look(servers, stream::account::API_TOTAL);
         let Some(requests) = Requests::since(&mut past.before, servers)? else {
             return Ok(Outcome::NotApplicable);
         };
@@ -59,13 +64,17 @@ impl ClusterCheck for RequestRateHigh {
         let reading = Reading::new("JetStream API requests", Unit::PerSecond, requests.rate as f64);
         api::measure(servers, reading.limit("threshold", most), at);
         let new = requests.events(requests.total, at).beside(requests.errors);
-        let Some(excess) = past.window.look(new, frequency(at)) else { return Ok(Outcome::Ok) };
+        let Some(excess) = past.window.look(new, frequency(at)) else {
+            past.accounts.reset();
+            return Ok(Outcome::Ok);
+        };
         let events = excess.events;
         let requests = Requests::within(events.millis(), events.count, events.beside);
         let is_burst = excess.total < most.saturating_mul(at.settings.count(&BURST)) / 1000;
         let (rate, most) = (number(requests.rate), number(most));
-        let step = "find the account whose api.total grows fastest";
+        let step = "check whether the request rate of the busiest account (api.total) is expected";
         let claim = Claim::new(Verb::HAVE, "a high JetStream API request rate", step)
+            .breakdown(past.accounts.largest("Accounts with the most requests"))
             .run(Command::new(api::BY_ACCOUNT))
             .then("in that account, look for a client that creates a consumer or requests stream info for every message")
             .run(Command::new(api::ADVISORIES))

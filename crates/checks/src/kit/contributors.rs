@@ -11,6 +11,9 @@ use smol_str::SmolStr;
 use super::{Client, Entity, Seen, Storage, client_named};
 use crate::report::{Breakdown, Contribution, Sentence, Subject, Unit};
 
+/// Streams and clients are named as users of a process's memory if they hold at least one part in this many.
+const MEMORY_EXPLAINED: u64 = 10;
+
 /// A check that names streams declares JSZ, `server::JETSTREAM`, the name of accounts, and the stream columns read.
 impl Seen<'_, Server> {
     pub(crate) fn largest_streams(&self, storage: Storage) -> Breakdown {
@@ -29,6 +32,19 @@ impl Seen<'_, Server> {
         });
         Breakdown::new("Streams that reserve the most", reserved)
             .of_total(Unit::Bytes, self.get(server::JS_RESERVED_STORAGE).unwrap_or(0))
+    }
+
+    /// Memory streams and pending bytes are the only uses of memory that a server reports.
+    pub(crate) fn memory_users(&self) -> Breakdown {
+        let total = self.get(server::MEMORY).unwrap_or(0);
+        let mut all = self.stream_sizes(Storage::Memory);
+        all.extend(self.per_application(|client| client.row.get(open::PENDING).ok()));
+        if all.iter().map(|part| part.value).fold(0, u64::saturating_add) < total / MEMORY_EXPLAINED
+        {
+            all.clear();
+        }
+        Breakdown::new("Largest memory streams and client buffers", all)
+            .of_total(Unit::Bytes, total)
     }
 
     fn stream_sizes(&self, storage: Storage) -> Vec<Contribution> {

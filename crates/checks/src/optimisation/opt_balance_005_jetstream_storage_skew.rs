@@ -1,12 +1,12 @@
 //! `OPT_BALANCE_005`: a server uses far more JetStream storage than its peers.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::tables::{Server, server, stream};
 
 use super::balance::{Members, SETTLE_AFTER, is_hot};
 use crate::check::Check;
 use crate::internal::{Role, Trouble};
-use crate::kit::{Judged, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Judged, ON_SERVERS, Open, Outcome, RowCheck, Seen, Storage, WITH_STREAMS, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -18,6 +18,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server uses far more JetStream storage than its peers",
     severity: Severity::Info,
     category: "Saturation",
+    enriching: WITH_STREAMS,
     thresholds: &[&FACTOR, &LEAST, &SETTLE_AFTER],
     scan: scan::<JetstreamStorageSkew>().finds(Trouble::StorageSkew).role(Role::Advice),
     page: include_str!("opt_balance_005_jetstream_storage_skew.md"),
@@ -40,6 +41,11 @@ impl RowCheck for JetstreamStorageSkew {
         server::START.declared(),
         server::NOW.declared(),
         server::JETSTREAM.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
+        stream::NAME.declared(),
+        stream::STORAGE.declared(),
+        stream::BYTES.declared(),
     ];
 
     fn judge(seen: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
@@ -49,10 +55,11 @@ impl RowCheck for JetstreamStorageSkew {
         if !is_hot((own, average), [&FACTOR, &LEAST], open, at) {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("find the largest streams on ")
+        let step = Phrase::from("move some of the largest streams on ")
             .subject()
-            .text(", and move some to other servers");
+            .text(" to other servers");
         let claim = Claim::new(Verb::HAVE, "far more JetStream data than its peers", step)
+            .breakdown(seen.largest_streams(Storage::File))
             .run(Command::new("nats server report jetstream"))
             .detail(format!("{}, against an average of {}", bytes(own), bytes(average)));
         members.finding(claim, &members.values(storage)?).into()

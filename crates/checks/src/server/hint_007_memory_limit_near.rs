@@ -1,11 +1,12 @@
 //! `HINT_007`: a server's memory usage is near GOMEMLIMIT or the limit of its container.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::tables::connection::open;
+use nats_hindsight_model::rows::tables::{Server, server, stream};
 
 use crate::check::Check;
 use crate::internal::Trouble;
-use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, scan};
+use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, WITH_STREAMS, scan};
 use crate::platform::memory_limit;
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -17,6 +18,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server's memory usage is near GOMEMLIMIT or the limit of its container",
     severity: Severity::Warning,
     category: "Saturation",
+    enriching: WITH_STREAMS,
     thresholds: &[&SHARE],
     scan: scan::<MemoryLimitNear>().finds(Trouble::MemoryLimit).marks("memory"),
     page: include_str!("hint_007_memory_limit_near.md"),
@@ -31,8 +33,23 @@ struct MemoryLimitNear;
 impl RowCheck for MemoryLimitNear {
     type Table = Server;
     type Past = Open;
-    const COLUMNS: &'static [&'static Declared] =
-        &[server::MEMORY.declared(), server::MEMORY_LIMIT.declared(), server::START.declared()];
+    const COLUMNS: &'static [&'static Declared] = &[
+        server::MEMORY.declared(),
+        server::MEMORY_LIMIT.declared(),
+        server::START.declared(),
+        stream::account::ID.declared(),
+        stream::account::NAME.declared(),
+        stream::NAME.declared(),
+        stream::STORAGE.declared(),
+        stream::BYTES.declared(),
+        open::KIND.declared(),
+        open::ACCOUNT.declared(),
+        open::NAME.declared(),
+        open::IP.declared(),
+        open::PENDING.declared(),
+        server::JETSTREAM.declared(),
+    ];
+    const CLIENTS: bool = true;
     const OR_STATSZ: bool = true;
 
     fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
@@ -49,15 +66,16 @@ impl RowCheck for MemoryLimitNear {
             of_pod.map_or("GOMEMLIMIT", |_| "container limit"),
         );
         level.measured(server.subject(), memory, at).judge(&SHARE, open, at, |level| {
-            let step = Phrase::from("check what uses the memory of ")
+            let step = Phrase::from("check whether ")
                 .subject()
-                .text(": connections, subscriptions or memory streams");
+                .text(" needs all of its connections, subscriptions and memory streams");
             let name = of_pod.map_or_else(
                 || "GOMEMLIMIT".to_owned(),
                 |(_, limit)| format!("its container's limit of {limit}"),
             );
             let used = format!("{} % of {name} ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, "low on memory", step)
+                .breakdown(server.memory_users())
                 .run(Command::new("nats server info {server}"))
                 .then(
                     "if the load is expected, raise GOMEMLIMIT and the container's memory \
@@ -70,7 +88,12 @@ impl RowCheck for MemoryLimitNear {
                     )
                     .subject(),
                 );
-            let bad = Bad::new(Severity::Warning, claim, format!("the process uses {used}"));
+            let bad = Bad::new(Severity::Warning, claim, format!("the process uses {used}"))
+                .columns(vec![
+                    server::MEMORY.declared(),
+                    server::MEMORY_LIMIT.declared(),
+                    server::START.declared(),
+                ]);
             if of_pod.is_some() {
                 bad.noting(|it| it.kind = "container".into()).detail("limit_of", "container")
             } else {

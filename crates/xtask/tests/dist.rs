@@ -42,7 +42,10 @@ fn an_installed_hindsight_judges_a_recording() {
     for (prefix, path) in prefixes.iter().zip(["=/usr/local/bin/hindsight", "=/usr/bin/hindsight"])
     {
         let report = run(program(prefix, "hindsight").args(["analyze", "--example"]));
-        assert!(report.starts_with("a3 was down, so service billing was down."), "{report}");
+        assert!(
+            report.starts_with("a3 was hung or cut off, so service billing was down."),
+            "{report}"
+        );
         for (file, words) in [
             ("share/man/man1/hindsight-redact.1", "pseudonym"),
             ("share/bash-completion/completions/hindsight", "analyze"),

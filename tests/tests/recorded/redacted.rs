@@ -100,11 +100,11 @@ fn the_owner_gets_the_real_names_back() {
     let [hidden, named] = [&[][..], &["--names", "map"]]
         .map(|it| run(&work, &[&["analyze", "out"], it].concat()).stdout);
     assert!(!hidden.contains("billing") && hidden.contains("names are redacted"), "{hidden}");
-    assert!(named.starts_with("a3 was down, so service billing was down."), "{named}");
+    assert!(named.starts_with("a3 was hung or cut off, so service billing was down."), "{named}");
     assert!(run(&work, &["inspect", "out"]).stdout.contains("names are redacted"));
     fs::write(work.path().join("answer"), hidden).unwrap();
     let answer = run(&work, &["unredact", "answer", "--names", "map"]).stdout;
-    assert!(answer.starts_with("a3 was down, so service billing"), "{answer}");
+    assert!(answer.starts_with("a3 was hung or cut off, so service billing"), "{answer}");
 
     let other = redacted(&fixtures().join("healthy"));
     let ran =

@@ -240,9 +240,11 @@ impl Episode {
         // Many checks need two epochs to judge.
         let is_first_look =
             opened.last_good.is_none() && opened.moment.epoch <= 1 && opened.moment.at.is_none();
-        // An event that is counted between epochs cannot show in the first one.
-        let always_repeats = self.claim.is_event()
-            && opened.moment.epoch <= 1
+        // Events reach their threshold some time after they began.
+        let always_repeats = self
+            .circumstances()
+            .counted_since
+            .is_some_and(|since| since.as_millisecond() <= start_ms)
             && self.changes.iter().all(|change| change.face == self.changes[0].face)
             && !self.span.is_exact();
         let has_risen = !always_repeats

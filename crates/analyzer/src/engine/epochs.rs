@@ -57,6 +57,8 @@ fn episodes(
     let episode = |(flaps, Interval { open, closed }): (usize, Interval)| {
         let (opening, last_seen) = (open.opened.moment.epoch, open.last_seen.epoch);
         let mut draft = open.draft;
+        draft.claim.circumstances_mut().counted_since =
+            open.first_claim.circumstances().counted_since;
         if let Some(Value::String(kind)) = draft.key_fields.get("kind") {
             draft.claim.circumstances_mut().kind = kind.into();
         }

@@ -178,6 +178,7 @@ struct Found {
     number: u64,
     /// The same since the finding began.
     total: u64,
+    since: Timestamp,
     programs: Programs<Timestamp>,
 }
 
@@ -251,7 +252,15 @@ impl Past {
             let programs =
                 counted.programs(|_| true, ("reason", closed::REASON.declared())).most_first();
             let Cause { reason, harmless } = cause;
-            found.push(Found { reason, harmless, ending, number: events.count, total, programs });
+            found.push(Found {
+                reason,
+                harmless,
+                ending,
+                number: events.count,
+                total,
+                since: events.from,
+                programs,
+            });
         }
         found.sort_by_key(|found| Reverse((found.ending.severity, found.number)));
         Ok(found)
@@ -301,6 +310,7 @@ fn bad(found: &[Found], is_cut: bool, server: &Subject) -> Option<Bad> {
         *reasons.entry(&one.reason).or_default() += one.number;
     }
     let bad = Bad::new(first.ending.severity, explained(claim, server, first), summary)
+        .noting(|it| it.counted_since = Some(first.since))
         .key("reason", &first.reason)
         .detail("reasons", json!(reasons))
         .detail("at_least", is_cut)

@@ -15,6 +15,8 @@ pub struct Circumstances {
     pub related: Vec<(Relation, Subject)>,
     /// When the symptom began, if that was before the check could confirm it.
     pub onset: Option<Timestamp>,
+    /// The first of the events that a check counted toward its threshold.
+    pub counted_since: Option<Timestamp>,
     /// The members of its Raft group that are not heard in the latest epoch.
     pub silent_peers: Vec<SmolStr>,
     /// Whether that group has only one member.

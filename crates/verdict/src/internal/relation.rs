@@ -48,7 +48,7 @@ impl Relation {
             Self::DrainedBy => "a consumer that has to ack its messages",
             Self::PublishesTo => "a stream of its account, while its errors come from JetStream",
             Self::PartOf => "planned work that is expected to have this effect",
-            Self::Affects => "something whose scope includes it",
+            Self::Affects => "a change or fault that reaches it",
             Self::MissedBy => "a server that misses it",
             Self::Implicated | Self::FoundBy(_) => "a subject that its evidence names",
         }

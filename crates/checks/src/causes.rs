@@ -1,7 +1,10 @@
 //! What can cause what. `docs/causes.md` is generated from this table.
 
 use crate::internal::{Relation, Trouble};
-#[expect(clippy::enum_glob_use, reason = "the table consists of these names")]
+#[cfg_attr(
+    not(test),
+    expect(clippy::enum_glob_use, reason = "the table consists of these names")
+)]
 use crate::internal::{Relation::*, Trouble::*};
 
 /// Some classes of trouble can cause others, where their subjects are related in one way.

@@ -29,10 +29,10 @@ impl Naming<'_> {
     pub(crate) fn append(&self, holds: Option<Holds>, text: &str, message: &mut String) {
         match (self, holds) {
             (Self::Pseudonyms(redactor), Some(Holds::Message)) => {
-                redactor.append_message(text, message)
+                redactor.append_message(text, message);
             }
             (Self::Pseudonyms(redactor), Some(holds)) => {
-                message.push_str(&redactor.text(holds, text))
+                message.push_str(&redactor.text(holds, text));
             }
             _ => message.push_str(text),
         }

@@ -143,22 +143,10 @@ impl<'a> Timeline<'a> {
 
     /// Lets all checks judge the next epoch.
     pub(super) fn judge(&mut self, observed: Observed, track: usize) -> EpochRow {
-        let Observed {
-            epoch,
-            outputs,
-            bounds,
-            joins,
-            sample,
-            state,
-            contacts,
-            requests,
-            gaps,
-            replies,
-            problems,
-        } = observed;
+        let Observed { epoch, outputs, joins, gaps, .. } = observed;
         let context = epoch.context;
-        self.add_problems(&problems, &epoch);
-        self.coverage.add(context.epoch, &requests);
+        self.add_problems(&observed.problems, &epoch);
+        self.coverage.add(context.epoch, &observed.requests);
         let track_state = &mut self.tracks[track];
         if let Some(last) = track_state.last.replace(context.epoch)
             && track_state.pace.is_gap(context.since_previous_ms())
@@ -169,9 +157,9 @@ impl<'a> Timeline<'a> {
         let census = joins.census.as_deref();
         let clusters = census.map(|census| track_state.tracker.next_epoch(census, context.time));
         let servers = census.map(|census| &**census).zip(clusters.as_deref());
-        let roll = RollCall::of(replies, servers, context.time);
+        let roll = RollCall::of(observed.replies, servers, context.time);
+        self.fold.figures.add(observed.sample, clusters.as_deref(), &context, self.fold.extent);
         let extent = self.fold.extent;
-        self.fold.figures.add(sample, clusters.as_deref(), &context, extent);
         // Checks do not depend on each other, so they judge in parallel.
         let mut judgements: Vec<Option<Judgement>> = outputs
             .into_par_iter()
@@ -188,17 +176,13 @@ impl<'a> Timeline<'a> {
             })
             .collect();
         if in_order {
-            self.follow_changes(track, state, &contacts, &context);
+            self.follow_changes(track, observed.state, &observed.contacts, &context);
         }
-        if let Some(bounds) = bounds {
+        if let Some(bounds) = observed.bounds {
             self.keep_decided(&mut judgements, bounds, track, context);
         }
         if epoch.is_saved {
-            // An excerpt lacks most settings, and the entry of its file already says what it is.
-            judgements
-                .iter_mut()
-                .flatten()
-                .for_each(|it| it.problems.retain(|(kind, _)| *kind != "unreadable_setting"));
+            drop_unreadable_settings(&mut judgements);
         } else {
             self.fold.suspicions.clear();
         }
@@ -336,5 +320,12 @@ fn judgement(
             judged.is_ok().then(|| judging.finish())
         }
         _ => None,
+    }
+}
+
+/// An excerpt lacks most settings, and the entry of its file already says what it is.
+fn drop_unreadable_settings(judgements: &mut [Option<Judgement>]) {
+    for judgement in judgements.iter_mut().flatten() {
+        judgement.problems.retain(|(kind, _)| *kind != "unreadable_setting");
     }
 }

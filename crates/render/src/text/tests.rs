@@ -81,19 +81,23 @@ fn finding() -> Finding {
             change(4, Severity::Warning, "stalled"),
         ],
         details: details(),
-        evidence: vec![Evidence {
-            name: "version".into(),
-            value: "2.10.25".into(),
-            epoch: 5,
-            endpoint: "VARZ".into(),
-            source: "a4".into(),
-            where_: None,
-            path: "data.version".into(),
-        }],
+        evidence: vec![evidence()],
         omitted: 9,
         worst_severity: Severity::Warning,
         fingerprint: "f".into(),
         id: "i".into(),
+    }
+}
+
+fn evidence() -> Evidence {
+    Evidence {
+        name: "version".into(),
+        value: "2.10.25".into(),
+        epoch: 5,
+        endpoint: "VARZ".into(),
+        source: "a4".into(),
+        where_: None,
+        path: "data.version".into(),
     }
 }
 
@@ -123,6 +127,7 @@ fn system(epochs: usize) -> SystemReport {
         digest: "sha256:00".into(),
     };
     SystemReport {
+        worst_moment: None,
         sources: Vec::new(),
         diagnosis: Diagnosis::default(),
         platform: None,

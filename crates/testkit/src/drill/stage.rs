@@ -49,7 +49,7 @@ impl Stage {
             // Only where needed: a proxy accepts connections even while its server is down.
             Needs::Proxies | Needs::Gateway | Needs::Leaf => builder.plan.wiring = Wiring::Proxied,
             Needs::Volumes => {
-                builder.plan.servers.iter_mut().for_each(|server| server.volume = Some(320))
+                builder.plan.servers.iter_mut().for_each(|server| server.volume = Some(320));
             }
             _ => {}
         }

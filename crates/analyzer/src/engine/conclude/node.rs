@@ -75,7 +75,7 @@ impl<'a> Node<'a> {
                     keys.push((Relation::Peer, Subject::MetaGroup { domain: "".into() }));
                 }
                 Subject::Stream { .. } => {
-                    keys.extend(subject.account().map(|account| (Relation::PublishesTo, account)))
+                    keys.extend(subject.account().map(|account| (Relation::PublishesTo, account)));
                 }
                 _ => keys.extend(subject.stream().map(|stream| (Relation::DrainedBy, stream))),
             }

@@ -30,7 +30,7 @@ use rows::ReportedLines;
 use verdicts::Verdicts;
 
 pub(super) struct Logs<'a> {
-    logs: &'a SystemLogs,
+    input: &'a SystemLogs,
     /// What the checks said of the epochs.
     fold: &'a Fold<'a>,
     axis: Axis,
@@ -41,12 +41,12 @@ pub(super) struct Logs<'a> {
 
 impl<'a> Logs<'a> {
     pub(super) fn aligned_scene(&self) -> Option<&'a Scene> {
-        self.logs.scenes.iter().find(|scene| self.axis.has(scene))
+        self.input.scenes.iter().find(|scene| self.axis.has(scene))
     }
 
     pub(super) fn new(logs: &'a SystemLogs, epochs: &[EpochRow], fold: &'a Fold<'a>) -> Self {
         Self {
-            logs,
+            input: logs,
             fold,
             axis: Axis::of(epochs, logs),
             verdicts: BTreeMap::new(),
@@ -79,18 +79,18 @@ impl Source for Logs<'_> {
         for (code, verdicts) in &self.verdicts {
             verdicts.count(code, &mut report.checks);
         }
-        (report.logs, report.unknown_lines) = rows::of(self.logs, &self.axis, &self.reported);
+        (report.logs, report.unknown_lines) = rows::of(self.input, &self.axis, &self.reported);
         report.sources.push(SourceCoverage::of_logs(report.logs.len()));
         if self.axis.is_sliced {
-            alone::describe(report, self.logs, &self.axis);
-            if let Clock::Of(server) = &self.logs.scenes[0].clock {
+            alone::describe(report, self.input, &self.axis);
+            if let Clock::Of(server) = &self.input.scenes[0].clock {
                 report.clock = Some(server.to_string());
             }
             if let (Extent::AllRows, Some(epoch)) = (context.extent, context.range.last_epoch()) {
                 // Logs on other clocks count for the last slice.
                 let until =
                     if epoch == self.axis.last() { i64::MAX } else { self.axis.time(epoch) + 999 };
-                report.tables = Some(tables_of_logs(self.logs, &report.findings, epoch, until));
+                report.tables = Some(tables_of_logs(self.input, &report.findings, epoch, until));
             }
         }
         report.overview.notes.extend(rows::notes(&report.logs));

@@ -20,7 +20,7 @@ impl Logs<'_> {
         let Some(rule) = check.log_rule() else { return Vec::new() };
         let mut verdicts = Verdicts::new(self.axis.last() + 1);
         let mut found = Vec::new();
-        for scene in &self.logs.scenes {
+        for scene in &self.input.scenes {
             let mut hearing = Hearing::new(CheckSettings::new(check, &self.fold.options.settings));
             if catch_unwind(AssertUnwindSafe(|| rule(scene, &mut hearing))).is_err() {
                 verdicts.has_failed = true;

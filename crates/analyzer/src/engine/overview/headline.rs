@@ -84,8 +84,13 @@ fn with_lead(
         None => lead.sentence_after_change().capitalized(),
     }
     .text(".");
-    let named =
-        lead.origin().into_iter().filter(|finding| of_input.names(finding)).map(|it| &it.subject);
+    let worst_effect = lead.effects.iter().take(1).flat_map(|clause| &clause.findings).copied();
+    let named = lead
+        .origin()
+        .into_iter()
+        .chain(worst_effect)
+        .filter(|finding| of_input.names(finding))
+        .map(|it| &it.subject);
     let mut said: Vec<&Subject> = named.chain(lead.offline.iter().copied()).collect();
     // A server behind a cut link is not missing.
     said.extend(

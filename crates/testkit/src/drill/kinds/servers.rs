@@ -41,7 +41,7 @@ fn frozen(stage: &mut Stage) -> Result<Fault> {
     stage.system.hang(server)?;
     stage.wait_no_route(stage.plan.bystander(), server)?;
     Ok(Fault::new(format!("{server} freezes"))
-        .cause(&["server_hung", "server_down"], &on_server(server)))
+        .cause(&["server_hung", "server_down", "server_unreachable"], &on_server(server)))
 }
 
 fn short_pause(stage: &mut Stage) -> Result<Fault> {
@@ -50,8 +50,10 @@ fn short_pause(stage: &mut Stage) -> Result<Fault> {
     pause(Duration::from_secs(12))?;
     stage.system.resume(&server)?;
     stage.wait_logged(&server, "new metadata leader")?;
-    Ok(Fault::new(format!("the meta leader {server} freezes for 12 s"))
-        .cause(&["server_hung", "server_down", "server_stall", "elections"], &on_server(&server)))
+    Ok(Fault::new(format!("the meta leader {server} freezes for 12 s")).cause(
+        &["server_hung", "server_down", "server_unreachable", "server_stall", "elections"],
+        &on_server(&server),
+    ))
 }
 
 fn crash_loop(stage: &mut Stage) -> Result<Fault> {

@@ -263,6 +263,31 @@ const ADDED: &[(&str, &[&str])] = &[
     ("OPT_SYS_013", RAFT_NAMES),
     ("OPT_SYS_023", RAFT_NAMES),
     ("OPT_SYS_026", RAFT_NAMES),
+    ("CHANGE_001", &["JS_MAX_MEMORY", "JS_MAX_STORAGE", "MAX_CONNECTIONS", "MAX_PAYLOAD"]),
+    ("SERVER_003", &["ID", "IN_MSGS", "IP"]),
+    ("CLUSTER_003", SHARES),
+    ("JETSTREAM_004", SHARES),
+    ("JETSTREAM_005", SHARES),
+    ("JETSTREAM_007", SHARES),
+    ("JETSTREAM_009", SHARES),
+    ("JETSTREAM_012", SHARES),
+    ("JETSTREAM_016", SHARES),
+    ("META_008", SHARES),
+    ("SERVER_005", SHARES),
+    ("SERVER_017", SHARES),
+    ("SERVER_019", SHARES),
+];
+
+/// What names the largest shares of a total that a server reports.
+const SHARES: &[&str] = &[
+    "accounts.ID",
+    "accounts.NAME",
+    "accounts.API_TOTAL",
+    "streams.NAME",
+    "streams.BYTES",
+    "streams.MAX_BYTES",
+    "streams.REPLICAS",
+    "streams.STORAGE",
 ];
 
 /// Keys of RAFTZ, which no edit removes, and the two fields that name the group of a stream.

@@ -22,7 +22,8 @@ fn assert_short(screen: &str) {
     assert!(screen.lines().count() <= 40, "{screen}");
     assert!(screen.lines().all(|line| plain::width(line) <= 80), "{screen}");
     let headline = screen.lines().take_while(|line| !line.is_empty()).count();
-    let missing_servers = if screen.contains("servers were checked") { 2 } else { 0 };
+    let unwrapped = screen.replace('\n', " ");
+    let missing_servers = if unwrapped.contains("servers were checked") { 2 } else { 0 };
     assert!(
         headline <= 4 + missing_servers + usize::from(screen.contains(" suggestion")),
         "{screen}"

@@ -52,12 +52,16 @@ fn an_event_is_told_once_and_is_neither_open_nor_cured() {
 
 #[test]
 fn a_finding_has_the_terms_of_nats_and_a_command() {
-    let text = printed("analyze stalled-consumer --finding OPT_SYS_003");
+    // Only an open finding has a command that asks the servers.
+    let stalled = ["234447Z.8b8a0d20", "234449Z.279417f1", "234454Z.7ecfa232"]
+        .map(|epoch| format!("stalled-consumer/prod.20261224T{epoch}.ndjson.zst"))
+        .join(" ");
+    let text = printed(&format!("analyze {stalled} --finding OPT_SYS_003"));
     assert!(text.starts_with("consumer JOBS > workers of account APP\n"), "{text}");
     assert!(text.contains("config.max_ack_pending 20"), "{text}");
     let has_command = |line: &str| line.trim().starts_with("nats consumer info JOBS workers ");
     assert!(text.lines().any(has_command), "{text}");
-    let csv = printed("analyze stalled-consumer --format csv");
+    let csv = printed(&format!("analyze {stalled} --format csv"));
     assert!(csv.contains(",\"nats consumer info JOBS workers\",\"account APP\"\r\n"), "{csv}");
     let replica = printed("analyze bundles/server_lost --full");
     assert!(replica.contains("active 15 s") && !replica.contains("15099545135"), "{replica}");

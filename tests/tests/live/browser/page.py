@@ -291,6 +291,7 @@ def test_pointer_shows_the_time(browser):
     page = browser.new_page(viewport={"width": 1280, "height": 900})
     page.goto(url("hung-for-long"))
     first, last = page.locator("circle[data-at]").first, page.locator("circle[data-at]").last
+    page.locator("summary svg.bar").first.scroll_into_view_if_needed()
     bar = page.locator("summary svg.bar").first.bounding_box()
     for dot in (first, last):
         box = dot.bounding_box()

@@ -84,7 +84,12 @@ fn in_report(report: &Report) -> Vec<Found> {
 }
 
 fn in_finding(finding: &Finding) -> impl Iterator<Item = Found> {
-    let commands = finding.commands.iter().enumerate().filter_map(|(step, run)| {
+    // A closed finding no longer shows the commands that it had while it was open.
+    let advice = finding.claim.advice().iter().enumerate();
+    let while_open = advice
+        .filter_map(|(step, one)| Some((step, one.command.as_ref()?.about(&finding.subject)?)));
+    let all = finding.commands.iter().cloned().enumerate().chain(while_open);
+    let commands = all.filter_map(|(step, run)| {
         let (_, words) = run.command.split_first().filter(|(program, _)| *program == "nats")?;
         let role = if step == 0 || !run.changes { Role::Reads } else { Role::Advised };
         Some(Found { place: finding.code.to_owned(), words: words.to_vec(), role })

@@ -23,7 +23,8 @@ fn the_page_leads_from_the_cause_to_the_impact_also_from_a_saved_report() {
     for part in [
         "1. <b>a3</b>",
         "<b>billing</b>",
-        "Follows from 1 (a server that it needs",
+        "How 1 showed itself.",
+        "Follows from 2 (a server that it needs",
         "Evidence</a>: ",
     ] {
         assert!(chain.contains(part), "{part} is missing in {chain}");

@@ -48,6 +48,13 @@ fn a_saved_report_is_shown_again_with_all_its_findings() {
         let bytes = zstd::decode_all(File::open(&path).unwrap()).unwrap();
         let stored: Value = serde_json::from_slice(&bytes).unwrap();
         assert!(all(&stored, "findings").count() > 0);
-        assert_eq!(analyze(&[&path])["systems"], stored["systems"], "{}", path.display());
+        let mut shown = analyze(&[&path]);
+        // Report 1.3 added these. Everything else is as it was stored.
+        for system in shown["systems"].as_array_mut().unwrap() {
+            let system = system.as_object_mut().unwrap();
+            assert_eq!(system.remove("sources").unwrap()[0]["name"], "epochs");
+            assert!(system.remove("diagnosis").unwrap()["root"].is_null());
+        }
+        assert_eq!(shown["systems"], stored["systems"], "{}", path.display());
     }
 }

@@ -48,6 +48,7 @@ pub(super) fn impact(event: &Told<'_>) -> Sentence {
             .filter(|it| it.what.kind == Trouble::Elections && event.trigger != Some(it))
             .map(|it| it.what.says.clone()),
     );
+    all.dedup();
     all.iter()
         .take(SENTENCES)
         .fold(Sentence::default(), |text, next| joined(text, &next.capitalized().text(".")))
@@ -65,6 +66,11 @@ fn duration(findings: &[&Finding]) -> Option<String> {
         between(worst.map_or(&finding.opened.moment, |change| &change.moment).when(), end.when())
     });
     let longest = lengths.max().filter(|ms| *ms >= 1000)?;
+    if let [only] = findings
+        && let Some(most) = longest_possible(only).filter(|most| *most > 3 * longest)
+    {
+        return Some(format!("for up to {}", duration_ms((most + 999) / 1000 * 1000)));
+    }
     let bound = match findings {
         [only] if only.closed.is_some() => "about",
         [_] => "at least",
@@ -76,6 +82,11 @@ fn duration(findings: &[&Finding]) -> Option<String> {
         duration_ms(longest / 1000 * 1000),
         if lasts { " so far" } else { "" }
     ))
+}
+
+/// From the last good epoch to the end, which includes the epochs in which the check could not tell.
+fn longest_possible(finding: &Finding) -> Option<i64> {
+    between(finding.opened.last_good.as_ref()?.when(), finding.closed.as_ref()?.moment.when())
 }
 
 fn backlog(event: &Told<'_>, mut triggers: Vec<&Trigger>) -> Option<Sentence> {

@@ -32,6 +32,9 @@ pub(super) fn since(event: &Told<'_>, end: &str) -> Sentence {
 pub(super) fn of_trigger(trigger: &Trigger, end: &str) -> Sentence {
     let by = second_beside(&trigger.by, end);
     match &trigger.after {
+        Some(after) if *after < trigger.by && second_beside(after, end) == by => {
+            format!("at {by}").into()
+        }
         Some(after) if *after < trigger.by => {
             format!("between {} and {by}", second_beside(after, end)).into()
         }

@@ -117,7 +117,8 @@ fn sentences(clauses: &[Clause<'_>], causes: &[Clause<'_>]) -> Sentence {
 }
 
 fn precedents(lead: &Told<'_>) -> Sentence {
-    let all: Vec<Sentence> = lead.precedents().into_iter().map(after).collect();
+    let mut all: Vec<Sentence> = lead.precedents().into_iter().map(after).collect();
+    all.dedup();
     if all.is_empty() {
         return Sentence::default();
     }

@@ -42,7 +42,9 @@ pub(super) fn out_of_sight(
                 .any(|server| is_down(it, server, link.period()))
         };
         let behind: Vec<&Episode> = episodes.iter().filter(is_behind).collect();
-        if behind.is_empty() || behind.iter().copied().any(has_ended) {
+        // A single server that hangs takes its gateway with it. Several do not hang at once.
+        let least = if link.trouble() == Trouble::GatewayDown { 2 } else { 1 };
+        if behind.len() < least || behind.iter().copied().any(has_ended) {
             continue;
         }
         all.extend(behind.iter().map(|it| (it.subject.clone(), it.period())));

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use nats_hindsight_verdict::internal::{Circumstances, Trouble};
+use nats_hindsight_verdict::internal::{Circumstances, Role, Trouble};
 use serde_json::Value;
 
 use crate::check::Check;
@@ -237,9 +237,10 @@ impl Episode {
     /// Whether it was there from the first epoch, which began at this time, lasts, and did not get worse.
     pub(super) fn is_chronic(&self, start_ms: i64) -> bool {
         let Span { opened, last_seen, closed, clock } = &self.span;
-        // Many checks need two epochs to judge.
-        let is_first_look =
-            opened.last_good.is_none() && opened.moment.epoch <= 1 && opened.moment.at.is_none();
+        // Many checks need two epochs to judge. But data that is gone in the second was there in the first.
+        let is_loss = self.check.profile().role == Role::DataLoss;
+        let is_early = opened.moment.epoch == 0 || (opened.moment.epoch == 1 && !is_loss);
+        let is_first_look = opened.last_good.is_none() && is_early && opened.moment.at.is_none();
         // Events reach their threshold some time after they began.
         let always_repeats = self
             .circumstances()

@@ -14,6 +14,7 @@ use jiff::Timestamp;
 use jiff::tz::Offset;
 use nats_hindsight_bundle::log::{Level, Line, Origin, Stamp};
 use nats_hindsight_files::NewFolder;
+use nats_hindsight_model::intake::ENTRY_SEPARATOR;
 use nats_hindsight_model::logs::{Copier, OnLine, pieces};
 use nats_hindsight_model::rows::Holds;
 use smol_str::SmolStr;
@@ -232,7 +233,7 @@ impl Naming<'_> {
     /// Where the copies of logs with these paths go. Their folders tell which of them are one log, and at times the pod.
     pub(crate) fn log_paths(&self, paths: &[&str]) -> Vec<PathBuf> {
         let parts = |path: &str| -> Vec<String> {
-            let parts = path.split(['/', '\\']).flat_map(|part| part.split(", entry "));
+            let parts = path.split(['/', '\\']).flat_map(|part| part.split(ENTRY_SEPARATOR));
             parts.filter(|part| !["", ".", ".."].contains(part)).map(str::to_owned).collect()
         };
         let all: Vec<Vec<String>> = paths.iter().map(|path| parts(path)).collect();

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use nats_hindsight_analyzer::internal::Role;
+use nats_hindsight_analyzer::registry;
 use nats_hindsight_analyzer::report::{
     Event, Finding, Sentence, Severity, Step, SystemReport, Unknown,
 };
@@ -69,10 +71,15 @@ pub(crate) fn limits(system: &SystemReport) -> Vec<Sentence> {
         ),
     };
     let last = system.epochs.len().saturating_sub(1);
+    let advising: BTreeSet<&str> = registry::all()
+        .into_iter()
+        .filter(|check| check.profile().role == Role::Advice)
+        .map(|check| check.code)
+        .collect();
     let at_end = system
         .unknowns
         .iter()
-        .filter(|it| it.code.starts_with("OPT_") && it.epochs.iter().any(|[_, to]| *to == last));
+        .filter(|it| advising.contains(it.code) && it.epochs.iter().any(|[_, to]| *to == last));
     let (short, blind): (Vec<_>, Vec<_>) = at_end.partition(|it| TOO_SHORT.contains(&it.reason));
     let checks = |all: &[&Unknown], what: &str| {
         let codes: BTreeSet<&str> = all.iter().map(|it| it.code).collect();

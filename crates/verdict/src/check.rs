@@ -218,6 +218,14 @@ impl Scan {
         self
     }
 
+    /// Declares that it reports consumers without a client.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn misses_clients(mut self) -> Self {
+        self.profile().misses_clients = true;
+        self
+    }
+
     /// Declares the field that a finding highlights in the table row of its subject.
     #[doc(hidden)]
     #[must_use]

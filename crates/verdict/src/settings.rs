@@ -221,17 +221,15 @@ pub struct Exceptions {
     pub baseline: BTreeMap<String, Severity>,
 }
 
-/// The checks that report a consumer without a client.
-const WITHOUT_CLIENT: [&str; 3] = ["HINT_025", "OPT_IDLE_003", "OPT_SYS_004"];
-
 impl Exceptions {
-    fn without_client(&self, code: &str, subject: &Subject) -> Option<&Pattern> {
+    /// The entry of `may_be_zero` that allows a consumer to have no client.
+    #[doc(hidden)]
+    pub fn without_client(&self, subject: &Subject) -> Option<&Pattern> {
         let Subject::Consumer { account, account_id, stream, consumer, .. } = subject else {
             return None;
         };
         // The name of a service has no spaces, so `*` for all services does not select consumers.
-        let of_consumers = self.may_be_zero.iter().filter(|one| one.service.contains(" > "));
-        let mut of_consumers = of_consumers.filter(|_| WITHOUT_CLIENT.contains(&code));
+        let mut of_consumers = self.may_be_zero.iter().filter(|one| one.service.contains(" > "));
         of_consumers.find(|one| one.matches(account, account_id, &format!("{stream} > {consumer}")))
     }
 
@@ -250,9 +248,6 @@ impl Exceptions {
         };
         if let Some(one) = self.accepted.iter().find(accepts) {
             return Some((ACCEPTED, one.reason.clone()));
-        }
-        if let Some(one) = self.without_client(code, subject) {
-            return Some(("may_be_zero", one.reason.clone()));
         }
         // Most runs have no baseline, and a fingerprint takes a while.
         let known = (!self.baseline.is_empty())

@@ -24,7 +24,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Warning,
     category: "Health",
     thresholds: &[&STOPPED_FOR],
-    scan: scan::<WorkerStopped>().finds(Trouble::NoClient),
+    scan: scan::<WorkerStopped>().misses_clients().finds(Trouble::NoClient),
     page: include_str!("hint_025_worker_stopped.md"),
     ..ON_CONSUMERS
 };

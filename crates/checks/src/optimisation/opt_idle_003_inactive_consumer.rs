@@ -18,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&IDLE_AFTER],
-    scan: scan::<InactiveConsumer>().finds(Trouble::Idle).role(Role::Advice),
+    scan: scan::<InactiveConsumer>().misses_clients().finds(Trouble::Idle).role(Role::Advice),
     page: include_str!("opt_idle_003_inactive_consumer.md"),
     ..ON_CONSUMERS
 };

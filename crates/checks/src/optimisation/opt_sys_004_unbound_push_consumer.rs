@@ -18,7 +18,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
     thresholds: &[&ABSENT],
-    scan: scan::<UnboundPushConsumer>().finds(Trouble::Idle).role(Role::Advice),
+    scan: scan::<UnboundPushConsumer>().misses_clients().finds(Trouble::Idle).role(Role::Advice),
     page: include_str!("opt_sys_004_unbound_push_consumer.md"),
     ..ON_CONSUMERS
 };

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::input::{Content, InputSource};
+use crate::intake::ENTRY_SEPARATOR;
 
 const RESOURCES: &str = "cluster-resources/";
 
@@ -27,7 +28,7 @@ fn stem(name: &str) -> Option<&str> {
 
 /// A path up to and with the last `count` folders removed, which ends with its separator.
 fn above(path: &str, count: usize) -> Option<&str> {
-    let entry = path.rfind(", entry ").map_or(0, |at| at + ", entry ".len());
+    let entry = path.rfind(ENTRY_SEPARATOR).map_or(0, |at| at + ENTRY_SEPARATOR.len());
     let mut ends = path[entry..].rmatch_indices('/').map(|(at, _)| entry + at + 1).chain([entry]);
     ends.nth(count).map(|end| &path[..end])
 }
@@ -108,7 +109,7 @@ pub(super) fn regroup(inputs: Vec<InputSource>) -> Vec<InputSource> {
     }
     others.extend(groups.into_iter().map(|(root, mut files)| {
         files.sort_by(|a, b| a.name.cmp(&b.name));
-        let name = root.strip_suffix(", entry ").unwrap_or(root).trim_end_matches('/');
+        let name = root.strip_suffix(ENTRY_SEPARATOR).unwrap_or(root).trim_end_matches('/');
         InputSource {
             name: if name.is_empty() { "." } else { name }.to_owned(),
             size: files.iter().map(|file| file.size).fold(0, u64::saturating_add),

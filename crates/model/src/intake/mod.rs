@@ -54,6 +54,8 @@ pub use input::{FileState, Input, Outcome};
 pub use kinds::RedactionNote;
 pub(crate) use lines::StreamCopies;
 pub use lines::{Decode, OnLine, ReadLine};
+#[doc(hidden)]
+pub use names::ENTRY_SEPARATOR;
 pub use origin::EpochReader;
 pub use problem::{Problem, REPORTED_TROUBLE};
 pub(crate) use saved::FROM_API;

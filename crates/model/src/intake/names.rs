@@ -4,6 +4,10 @@ use std::path::Path;
 
 use nats_hindsight_snapshot::format::{EXTENSION, PARTIAL};
 
+/// In the path of an input, this separates an archive from its entry, as a slash does a folder from its file.
+#[doc(hidden)]
+pub const ENTRY_SEPARATOR: &str = ", entry ";
+
 /// Files that systems, editors and the collector leave in folders.
 const LITTER: [&str; 8] = [
     ".ds_store",
@@ -31,7 +35,8 @@ pub(super) fn is_snapshot_name(path: &Path) -> bool {
 /// Whether a file needs no line in the list of inputs, unless something in it was read.
 pub(super) fn is_litter(path: &str) -> bool {
     let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
-    let name = name.rsplit_once(", entry ").map_or(name, |(_, name)| name).to_ascii_lowercase();
+    let name =
+        name.rsplit_once(ENTRY_SEPARATOR).map_or(name, |(_, name)| name).to_ascii_lowercase();
     LITTER.contains(&name.as_str())
         || LITTER_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
         || LITTER_SUFFIXES.iter().any(|suffix| name.ends_with(suffix))
@@ -45,5 +50,5 @@ pub(super) fn is_litter_folder(name: &str) -> bool {
 /// The folder of a file, or the archive that it is an entry of.
 pub(super) fn folder(path: &str) -> &str {
     let slash = path.rfind(['/', '\\']);
-    &path[..slash.max(path.rfind(", entry ")).unwrap_or(0)]
+    &path[..slash.max(path.rfind(ENTRY_SEPARATOR)).unwrap_or(0)]
 }

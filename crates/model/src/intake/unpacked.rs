@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::dumps::slashed;
 use super::input::{Content, InputSource};
 use super::names::is_litter;
+use crate::intake::ENTRY_SEPARATOR;
 
 /// The folders of a run, below `capture`.
 const FOLDERS: [&str; 4] = ["misc/", "clusters/", "accounts/", "profiles/"];
@@ -52,5 +53,6 @@ pub(super) fn regroup(inputs: Vec<InputSource>) -> Vec<InputSource> {
 /// What stands before the folders of a run, if this is one of its own files.
 fn root_of_mark(path: &str) -> Option<String> {
     let root = MARKS.iter().find_map(|mark| path.strip_suffix(mark))?;
-    (root.is_empty() || root.ends_with('/') || root.ends_with(", entry ")).then(|| root.to_owned())
+    (root.is_empty() || root.ends_with('/') || root.ends_with(ENTRY_SEPARATOR))
+        .then(|| root.to_owned())
 }

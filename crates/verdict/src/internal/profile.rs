@@ -66,6 +66,8 @@ pub struct Profile {
     /// The kinds of its findings that belong to another class.
     pub kinds: &'static [(&'static str, Trouble)],
     pub marks: Marks,
+    /// Whether it reports consumers without a client, which `may_be_zero` can allow.
+    pub misses_clients: bool,
 }
 
 impl Profile {
@@ -75,6 +77,7 @@ impl Profile {
         trouble: Trouble::Other,
         kinds: &[],
         marks: Marks { field: None, connections: false, connection_field: None },
+        misses_clients: false,
     };
 
     /// The class of a finding of this kind.

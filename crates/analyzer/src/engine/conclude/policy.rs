@@ -36,9 +36,15 @@ impl<'a> Policy<'a> {
         time: Timestamp,
     ) -> Option<Acceptance> {
         let severity = self.severity(check).unwrap_or(severity);
-        let (kind, reason) =
-            self.settings.exceptions.accept(check.code, subject, (severity, time))?;
-        Some(Acceptance { kind, reason })
+        let exceptions = &self.settings.exceptions;
+        if let Some((kind, reason)) = exceptions.accept(check.code, subject, (severity, time)) {
+            return Some(Acceptance { kind, reason });
+        }
+        if !check.profile().misses_clients {
+            return None;
+        }
+        let reason = exceptions.without_client(subject)?.reason.clone();
+        Some(Acceptance { kind: "may_be_zero", reason })
     }
 
     /// The entry in the report of an episode that is accepted as a whole.

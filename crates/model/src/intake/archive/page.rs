@@ -15,6 +15,7 @@ use serde::de::IgnoredAny;
 
 use super::envelope::{wrap, wrap_account, wrap_stream};
 use super::sender::Sender;
+use crate::intake::ENTRY_SEPARATOR;
 use crate::intake::FROM_API;
 use crate::intake::input::InputSource;
 use crate::intake::problem::Problem;
@@ -75,7 +76,7 @@ impl PageError {
             Self::ArchiveLost => ("input_unreadable", "cannot be read", None),
         };
         let server = page.sender.map_or("a server", |sender| &sender.name);
-        let entry = entry.map(|entry| format!(", entry {entry}")).unwrap_or_default();
+        let entry = entry.map(|entry| format!("{ENTRY_SEPARATOR}{entry}")).unwrap_or_default();
         Problem {
             epoch: None,
             kind,

@@ -7,6 +7,7 @@ use nats_hindsight_bundle::{Container, Gather, Reader};
 use nats_hindsight_snapshot::format::{Limits, ReadAt};
 
 use super::{Candidate, Folded, Found, HEAD, PASTE, log};
+use crate::intake::ENTRY_SEPARATOR;
 use crate::intake::archive::{assemble_gathered, of_archive};
 use crate::intake::budget::OpenBudget;
 use crate::intake::digest::{InputDigest, digest};
@@ -197,7 +198,7 @@ fn take_out(
     let name = container.name(index);
     let path = match name {
         "" => input.name.clone(),
-        _ => format!("{}, entry {}", input.name, name.replace('\\', "/")),
+        _ => format!("{}{ENTRY_SEPARATOR}{}", input.name, name.replace('\\', "/")),
     };
     let entry = container.entries().get(index);
     if let Some((_, log)) =

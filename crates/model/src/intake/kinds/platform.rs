@@ -10,6 +10,7 @@ use nats_hindsight_bundle::platform::{self, Failure, MAX_OBJECTS, Objects, Readi
 use nats_hindsight_snapshot::Digest;
 
 use super::{Candidate, Found, archive, log};
+use crate::intake::ENTRY_SEPARATOR;
 use crate::intake::digest::{InputDigest, digest};
 use crate::intake::dumps::{holds_objects, slashed};
 use crate::intake::input::{Content, FileState, InputSource, Outcome};
@@ -68,7 +69,7 @@ fn logs_in(file: &Candidate<'_>, input: &InputSource) -> io::Result<Vec<InputSou
         text.take(MAX_LINE as u64).read_to_end(&mut head)?;
         if log::is_log(&head) {
             let mut all = io::repeat(b'\n').take(section.before).chain(head.as_slice()).chain(text);
-            let name = format!("{}, entry {}.log", input.name, section.pod);
+            let name = format!("{}{ENTRY_SEPARATOR}{}.log", input.name, section.pod);
             logs.extend(
                 log::stream(&head, &mut all, file.logs())
                     .map(|folded| InputSource::folded(name, folded)),

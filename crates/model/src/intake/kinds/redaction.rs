@@ -5,6 +5,7 @@ use std::io;
 use serde::{Deserialize, Serialize};
 
 use super::{Candidate, Found};
+use crate::intake::ENTRY_SEPARATOR;
 use crate::intake::input::{FileState, InputSource, Outcome};
 use crate::intake::problem::REPORTED_TROUBLE;
 
@@ -49,7 +50,7 @@ pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
         std::iter::repeat_n(outcome, count.min(MAX_FILES))
     });
     let stand_in = |(outcome, number)| {
-        InputSource::unavailable(format!("{}, entry {number}", input.name), outcome, None)
+        InputSource::unavailable(format!("{}{ENTRY_SEPARATOR}{number}", input.name), outcome, None)
     };
     Ok(Some(Found {
         kind: "redaction",

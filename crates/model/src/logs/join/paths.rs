@@ -1,8 +1,10 @@
 //! What the path of a log says: which files are one strand, and at times the pod.
 
+use crate::intake::ENTRY_SEPARATOR;
+
 /// The folder of a path with its separator, and the name of the file.
 pub(super) fn split(path: &str) -> (&str, &str) {
-    let entry = path.rfind(", entry ").map(|at| at + ", entry ".len());
+    let entry = path.rfind(ENTRY_SEPARATOR).map(|at| at + ENTRY_SEPARATOR.len());
     path.split_at(path.rfind(['/', '\\']).map(|at| at + 1).max(entry).unwrap_or(0))
 }
 

@@ -189,6 +189,7 @@ const ADDED: &[(&str, &[&str])] = &[
     ("META_002", &["JS_META_LEADER"]),
     ("META_003", META_GROUP),
     ("META_004", &["META_SNAPSHOT_AT"]),
+    ("META_005", &["NAME", "CONSUMERS"]),
     ("META_006", META_GROUP),
     ("META_001", &["ACTIVE"]),
     ("META_006", &["ACTIVE", "meta-peers.NAME"]),
@@ -244,7 +245,8 @@ const ADDED: &[(&str, &[&str])] = &[
     ("CONSUMER_005", &["CONFIG", "REPLICAS"]),
     // Each has a substitute.
     ("HINT_024", &["ID", "accounts.NAME", "CREATED", "FIRST_TS", "LAST_TS", "RAFT_GROUP"]),
-    ("HINT_027", &["NAME"]),
+    ("HINT_027", &["NAME", "FILTER"]),
+    ("JETSTREAM_011", &["FILTER"]),
     ("HINT_028", &["ACTIVE"]),
     // The envelope has the version too, and nothing is known against that of the recording.
     ("HINT_029", &["GO", "JETSTREAM", "OPERATOR_MODE", "VERSION"]),

@@ -4,15 +4,14 @@ use std::sync::Arc;
 
 use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::connection::open;
-use nats_hindsight_model::rows::tables::{Server, server, stream};
+use nats_hindsight_model::rows::tables::{Server, server};
 use serde_json::{Value, json};
 
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::kit::{
-    Bad, Hidden, Judged, ON_SERVERS, Outcome, RowCheck, Seen, WITH_STREAMS, neighbours,
-    per_cluster, scan,
+    Bad, Hidden, Judged, MEMORY_USERS, ON_SERVERS, Outcome, RowCheck, Seen, WITH_STREAMS,
+    neighbours, per_cluster, scan, with_columns,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -55,23 +54,15 @@ const MIB: u64 = 1 << 20;
 impl RowCheck for MemoryUsageOutlier {
     type Table = Server;
     type Past = ();
-    const COLUMNS: &'static [&'static Declared] = &[
-        server::MEMORY.declared(),
-        server::JS_MEMORY.declared(),
-        server::CONNECTIONS.declared(),
-        server::SUBSCRIPTIONS.declared(),
-        stream::account::ID.declared(),
-        stream::account::NAME.declared(),
-        stream::NAME.declared(),
-        stream::STORAGE.declared(),
-        stream::BYTES.declared(),
-        open::KIND.declared(),
-        open::ACCOUNT.declared(),
-        open::NAME.declared(),
-        open::IP.declared(),
-        open::PENDING.declared(),
-        server::JETSTREAM.declared(),
-    ];
+    const COLUMNS: &'static [&'static Declared] = &with_columns::<{ 4 + MEMORY_USERS.len() }>(
+        &[
+            server::MEMORY.declared(),
+            server::JS_MEMORY.declared(),
+            server::CONNECTIONS.declared(),
+            server::SUBSCRIPTIONS.declared(),
+        ],
+        MEMORY_USERS,
+    );
     const CLIENTS: bool = true;
 
     fn judge(server: &Seen<'_, Server>, (): &mut (), at: &Judging<'_>) -> Judged {

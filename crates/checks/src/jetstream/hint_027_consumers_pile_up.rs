@@ -10,7 +10,7 @@ use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::internal::Trouble;
-use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{Bad, Judged, ON_STREAMS, Outcome, RowCheck, Seen, by_filter, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Verb, millis_between};
@@ -43,7 +43,7 @@ impl RowCheck for ConsumersPileUp {
     type Table = Stream;
     type Past = Option<Growth>;
     const COLUMNS: &'static [&'static Declared] =
-        &[stream::CONSUMERS.declared(), consumer::NAME.declared()];
+        &[stream::CONSUMERS.declared(), consumer::NAME.declared(), consumer::FILTER.declared()];
 
     fn judge(stream: &Seen<'_, Stream>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
         // The server creates these consumers as devices subscribe.
@@ -91,7 +91,7 @@ impl RowCheck for ConsumersPileUp {
             }
             return if is_first { Err(Reason::FirstEpoch.into()) } else { Ok(Outcome::Ok) };
         }
-        finding(growth, count, stream.attendance().connections).into()
+        finding(growth, count, stream.attendance().connections).breakdown(by_filter(stream)).into()
     }
 }
 

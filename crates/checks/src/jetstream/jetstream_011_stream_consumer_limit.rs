@@ -12,8 +12,8 @@ use smol_str::SmolStr;
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::kit::{
-    Bad, Judged, Level, ON_JETSTREAM_ACCOUNTS, ON_STREAMS, Open, Outcome, RowCheck, Seen, idle_ms,
-    scan,
+    Bad, Judged, Level, ON_JETSTREAM_ACCOUNTS, ON_STREAMS, Open, Outcome, RowCheck, Seen,
+    by_filter, idle_ms, scan,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -27,7 +27,7 @@ pub(super) static CHECK: Check = Check {
     category: "Saturation",
     enriching: ON_JETSTREAM_ACCOUNTS.enriching,
     thresholds: &[&NEAR],
-    scan: scan::<StreamConsumerLimit>().finds(Trouble::HighCount).marks("limit"),
+    scan: scan::<StreamConsumerLimit>().finds(Trouble::ConsumerLimit).marks("limit"),
     page: include_str!("jetstream_011_stream_consumer_limit.md"),
     ..ON_STREAMS
 };
@@ -49,6 +49,7 @@ impl RowCheck for StreamConsumerLimit {
     const COLUMNS: &'static [&'static Declared] = &[
         stream::MAX_CONSUMERS.declared(),
         consumer::NAME.declared(),
+        consumer::FILTER.declared(),
         jetstream::DEFAULT_MAX_CONSUMERS.declared(),
         jetstream::NOW.declared(),
         consumer::NOW.declared(),
@@ -156,6 +157,7 @@ fn finding(stream: &Seen<'_, Stream>, level: Level, origin: LimitOrigin) -> Bad 
         Phrase::from("to find the cause, check which applications created consumers on ");
     let mut claim = Claim::new(Verb::BE, what, step)
         .run(Command::new("nats consumer report {stream}"))
+        .breakdown(by_filter(stream))
         .then(raise)
         .detail(used.as_str())
         .afterwards(afterwards.subject());

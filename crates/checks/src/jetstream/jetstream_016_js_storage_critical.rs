@@ -6,7 +6,8 @@ use nats_hindsight_model::rows::tables::{Server, server, stream};
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::kit::{
-    Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS, scan,
+    Bad, FirstSizes, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS,
+    scan,
 };
 use crate::logged;
 use crate::report::Severity;
@@ -34,9 +35,15 @@ static CRITICAL: Threshold =
 
 struct JsStorageCritical;
 
+#[derive(Default, PartialEq, Eq)]
+struct Past {
+    open: Open,
+    sizes: FirstSizes,
+}
+
 impl RowCheck for JsStorageCritical {
     type Table = Server;
-    type Past = Open;
+    type Past = Past;
     const COLUMNS: &'static [&'static Declared] = &[
         server::JETSTREAM.declared(),
         server::JS_STORAGE.declared(),
@@ -49,25 +56,36 @@ impl RowCheck for JsStorageCritical {
     ];
     const OR_STATSZ: bool = true;
 
-    fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
+    fn judge(server: &Seen<'_, Server>, past: &mut Past, at: &Judging<'_>) -> Judged {
         let level = Level::of_jetstream(server, server::JS_STORAGE, server::JS_MAX_STORAGE)?;
+        past.sizes.note(server);
         let storage = (|used| Reading::bytes("file storage", used), "max_file_store");
-        level.measured(server.subject(), storage, at).judge(&CRITICAL, open, at, |level| {
-            let step = Phrase::from("check whether the largest streams on ")
-                .subject()
-                .text(" can be limited or purged, which deletes messages");
-            let state = if level.percent() < 100 { "nearly out" } else { "out" };
-            let used =
-                format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));
-            let claim = Claim::new(Verb::BE, format!("{state} of JetStream file storage"), step)
-                .breakdown(server.largest_streams(Storage::File))
-                .run(Command::new("nats server report jetstream --host={server}"))
-                .then(server.raise_limit(Storage::File))
-                .detail(used.as_str())
-                .afterwards(
-                    Phrase::from("to find the cause, check which streams grew on ").subject(),
+        level.measured(server.subject(), storage, at).judge(
+            &CRITICAL,
+            &mut past.open,
+            at,
+            |level| {
+                let step = Phrase::from("check whether the largest streams on ")
+                    .subject()
+                    .text(" can be limited or purged, which deletes messages");
+                let state = if level.percent() < 100 { "nearly out" } else { "out" };
+                let used = format!(
+                    "{} % of max_file_store ({})",
+                    level.percent(),
+                    level.of_limit("bytes")
                 );
-            Bad::new(Severity::Critical, claim, format!("file streams use {used}"))
-        })
+                let claim =
+                    Claim::new(Verb::BE, format!("{state} of JetStream file storage"), step)
+                        .breakdown(past.sizes.fillers(server))
+                        .run(Command::new("nats server report jetstream --host={server}"))
+                        .then(server.raise_limit(Storage::File))
+                        .detail(used.as_str())
+                        .afterwards(
+                            Phrase::from("to find the cause, check which streams grew on ")
+                                .subject(),
+                        );
+                Bad::new(Severity::Critical, claim, format!("file streams use {used}"))
+            },
+        )
     }
 }

@@ -3,9 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use nats_hindsight_model::rows::Row;
 use nats_hindsight_model::rows::tables::connection::open;
-use nats_hindsight_model::rows::tables::{Account, Server, Stream, server, stream};
+use nats_hindsight_model::rows::tables::{
+    Account, Consumer, Server, Stream, consumer, server, stream,
+};
+use nats_hindsight_model::rows::{Declared, Row};
 use smol_str::SmolStr;
 
 use super::{Client, Entity, Seen, Storage, client_named};
@@ -13,6 +15,75 @@ use crate::report::{Breakdown, Contribution, Sentence, Subject, Unit};
 
 /// Streams and clients are named as users of a process's memory if they hold at least one part in this many.
 const MEMORY_EXPLAINED: u64 = 10;
+
+/// What [`Seen::memory_users`] reads.
+pub(crate) const MEMORY_USERS: &[&Declared] = &[
+    stream::account::ID.declared(),
+    stream::account::NAME.declared(),
+    stream::NAME.declared(),
+    stream::STORAGE.declared(),
+    stream::BYTES.declared(),
+    open::KIND.declared(),
+    open::ACCOUNT.declared(),
+    open::NAME.declared(),
+    open::IP.declared(),
+    open::PENDING.declared(),
+    server::JETSTREAM.declared(),
+];
+
+/// What [`Seen::most_subscriptions`] reads.
+pub(crate) const SUBSCRIBERS: &[&Declared] = &[
+    open::KIND.declared(),
+    open::ACCOUNT.declared(),
+    open::NAME.declared(),
+    open::IP.declared(),
+    open::SUBSCRIPTIONS.declared(),
+];
+
+/// A check's own columns followed by those of a breakdown. `N` is their number.
+pub(crate) const fn with_columns<const N: usize>(
+    own: &[&'static Declared],
+    more: &[&'static Declared],
+) -> [&'static Declared; N] {
+    assert!(N == own.len() + more.len());
+    let mut all = [own[0]; N];
+    let (first, second) = all.split_at_mut(own.len());
+    first.copy_from_slice(own);
+    second.copy_from_slice(more);
+    all
+}
+
+/// The sizes of a server's file streams when they were first seen.
+#[derive(Default, PartialEq, Eq)]
+pub(crate) struct FirstSizes(Option<BTreeMap<Subject, u64>>);
+
+impl FirstSizes {
+    pub(crate) fn note(&mut self, server: &Seen<'_, Server>) {
+        if self.0.is_none() && server.replicas().into_iter().flatten().next().is_some() {
+            let sizes = server.stream_sizes(Storage::File).into_iter();
+            self.0 = Some(sizes.filter_map(|it| Some((it.subject?, it.value))).collect());
+        }
+    }
+
+    /// The streams that filled the storage. These are the largest ones, unless a smaller one has grown by a tenth of it.
+    pub(crate) fn fillers(&self, server: &Seen<'_, Server>) -> Breakdown {
+        let largest = server.largest_streams(Storage::File);
+        let Some(first) = &self.0 else { return largest };
+        let mut sizes = server.stream_sizes(Storage::File);
+        for size in &mut sizes {
+            let before = size.subject.as_ref().and_then(|it| first.get(it));
+            size.value = size.value.saturating_sub(before.copied().unwrap_or(0));
+        }
+        let grown = Breakdown::new("Streams that grew the most", sizes).of_sum(Unit::Bytes);
+        let least = server.get(server::JS_STORAGE).unwrap_or(0) / 10;
+        match (grown.largest.first(), largest.largest.first()) {
+            (Some(grew), Some(large)) if grew.subject != large.subject && grew.value >= least => {
+                grown
+            }
+            _ => largest,
+        }
+    }
+}
 
 /// A check that names streams declares JSZ, `server::JETSTREAM`, the name of accounts, and the stream columns read.
 impl Seen<'_, Server> {
@@ -126,4 +197,21 @@ impl<T: Entity> Seen<'_, T> {
 fn is_in(row: &Row<'_, Stream>, storage: Storage) -> bool {
     let name = if storage == Storage::File { "file" } else { "memory" };
     row.text(stream::STORAGE).is_some_and(|own| own == name)
+}
+
+/// The consumers of a stream by their filter subject, which tells the application when their names are generated. A
+/// check that asks for this declares `consumer::NAME` and `consumer::FILTER`.
+pub(crate) fn by_filter(stream: &Seen<'_, Stream>) -> Breakdown {
+    let (replicas, _) = stream.replicas();
+    let rows = replicas.iter().flat_map(|(_, row)| row.below::<Consumer>());
+    let filters: BTreeMap<_, _> =
+        rows.map(|row| (row.text(consumer::NAME), row.text(consumer::FILTER))).collect();
+    let mut counts: BTreeMap<&SmolStr, u64> = BTreeMap::new();
+    for filter in filters.values().flatten().filter(|it| !it.is_empty()) {
+        *counts.entry(filter).or_default() += 1;
+    }
+    counts.retain(|_, count| *count > 1);
+    let all = counts.into_iter().map(|(filter, count)| (Sentence::default().name(filter), count));
+    Breakdown::new("Filters with the most consumers", all)
+        .of_total(Unit::Count, filters.len() as u64)
 }

@@ -77,6 +77,7 @@ pub(crate) use cluster::{
 pub(crate) use consumer::{
     ON_CONSUMERS, SECOND_LOOK, consumer_clock, idle_ms, is_idle, is_within_ack_wait, unprocessed,
 };
+pub(crate) use contributors::{FirstSizes, MEMORY_USERS, SUBSCRIBERS, by_filter, with_columns};
 pub(crate) use counter::{Counter, HOUR_MS, PER_HOUR, Trouble, TroubleCounter};
 pub(crate) use ended::Ended;
 pub(crate) use entries::{Entity, Entries, Seen, ToldRow};

@@ -1,13 +1,15 @@
 //! `META_005`: the meta group manages a large number of streams and consumers.
 
+use std::collections::BTreeMap;
+
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{JetStream, jetstream};
+use nats_hindsight_model::rows::tables::{Account, JetStream, Stream, jetstream, stream};
 
 use super::meta_004_meta_snapshot_slow::SLOW;
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
-use crate::report::Severity;
+use crate::report::{Breakdown, Sentence, Severity, Unit};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Reading, Verb};
 use crate::words::number;
@@ -40,6 +42,8 @@ impl RowCheck for MetaStateGrowth {
         jetstream::STREAMS.declared(),
         jetstream::CONSUMERS.declared(),
         jetstream::META_SNAPSHOT_TOOK.declared(),
+        stream::NAME.declared(),
+        stream::CONSUMERS.declared(),
     ];
 
     fn judge(seen: &Seen<'_, JetStream>, past: &mut Option<u64>, at: &Judging<'_>) -> Judged {
@@ -73,6 +77,7 @@ impl RowCheck for MetaStateGrowth {
         let replicas = format!("{} replicas{grown} (threshold {})", number(all), number(most));
         let claim = Claim::new(Verb::HAVE, "a large number of streams and consumers", step)
             .run(Command::new("nats server report jetstream"))
+            .breakdown(by_stream(seen).of_total(Unit::Count, all))
             .detail(replicas.as_str())
             .afterwards("to find the cause, check which applications created streams or consumers");
         let summary = format!(
@@ -86,4 +91,18 @@ impl RowCheck for MetaStateGrowth {
             .detail("first", first)
             .into()
     }
+}
+
+/// Each replica of a stream counts with its consumers. Streams of one name in several accounts count together.
+fn by_stream(seen: &Seen<'_, JetStream>) -> Breakdown {
+    let mut counts: BTreeMap<Sentence, u64> = BTreeMap::new();
+    for member in seen.context().told.iter().filter_map(|it| it.row().ok()) {
+        for row in member.below::<Account>().flat_map(|account| account.below::<Stream>()) {
+            let Some(name) = row.text(stream::NAME) else { continue };
+            let count = counts.entry(Sentence::default().name(name)).or_default();
+            *count =
+                count.saturating_add(row.get(stream::CONSUMERS).unwrap_or(0)).saturating_add(1);
+        }
+    }
+    Breakdown::new("Streams with the most replicas and consumers", counts)
 }

@@ -1,14 +1,15 @@
 //! `OPT_BALANCE_003`: a server has far more subscriptions than its peers.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{Server, link::route, server};
 use nats_hindsight_snapshot::Endpoint;
 
 use super::balance::{Members, SETTLE_AFTER, is_hot};
 use crate::check::Check;
 use crate::internal::{Role, Trouble};
-use crate::kit::{Hidden, Judged, ON_SERVERS, Open, Outcome, RowCheck, Seen, scan};
+use crate::kit::{
+    Hidden, Judged, ON_SERVERS, Open, Outcome, RowCheck, SUBSCRIBERS, Seen, scan, with_columns,
+};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -38,18 +39,16 @@ struct SubscriptionHotspot;
 impl RowCheck for SubscriptionHotspot {
     type Table = Server;
     type Past = Open;
-    const COLUMNS: &'static [&'static Declared] = &[
-        server::SUBSCRIPTIONS.declared(),
-        route::SUBSCRIPTIONS.declared(),
-        server::START.declared(),
-        server::NOW.declared(),
-        server::JETSTREAM.declared(),
-        open::KIND.declared(),
-        open::ACCOUNT.declared(),
-        open::NAME.declared(),
-        open::IP.declared(),
-        open::SUBSCRIPTIONS.declared(),
-    ];
+    const COLUMNS: &'static [&'static Declared] = &with_columns::<{ 5 + SUBSCRIBERS.len() }>(
+        &[
+            server::SUBSCRIPTIONS.declared(),
+            route::SUBSCRIPTIONS.declared(),
+            server::START.declared(),
+            server::NOW.declared(),
+            server::JETSTREAM.declared(),
+        ],
+        SUBSCRIBERS,
+    );
     const CLIENTS: bool = true;
 
     fn judge(seen: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {

@@ -1,12 +1,14 @@
 //! `OPT_SYS_022`: the subscriptions of an account keep growing while its connections do not.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{AccountDetail, account::detail};
 
 use crate::check::Check;
 use crate::internal::{Role, Trouble};
-use crate::kit::{Bad, Hidden, Judged, ON_ACCOUNTS, Outcome, Rising, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Hidden, Judged, ON_ACCOUNTS, Outcome, Rising, RowCheck, SUBSCRIBERS, Seen, scan,
+    with_columns,
+};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -42,16 +44,10 @@ impl RowCheck for SubscriptionCountGrowth {
     type Table = AccountDetail;
     /// Its subscriptions and its clients.
     type Past = (Rising, Rising);
-    const COLUMNS: &'static [&'static Declared] = &[
-        detail::SUBSCRIPTIONS.declared(),
-        detail::CLIENTS.declared(),
-        detail::NAME.declared(),
-        open::KIND.declared(),
-        open::ACCOUNT.declared(),
-        open::NAME.declared(),
-        open::IP.declared(),
-        open::SUBSCRIPTIONS.declared(),
-    ];
+    const COLUMNS: &'static [&'static Declared] = &with_columns::<{ 3 + SUBSCRIBERS.len() }>(
+        &[detail::SUBSCRIPTIONS.declared(), detail::CLIENTS.declared(), detail::NAME.declared()],
+        SUBSCRIBERS,
+    );
     const CLIENTS: bool = true;
 
     fn judge(account: &Seen<'_, AccountDetail>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {

@@ -1,12 +1,14 @@
 //! `HINT_007`: a server's memory usage is near GOMEMLIMIT or the limit of its container.
 
 use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::connection::open;
-use nats_hindsight_model::rows::tables::{Server, server, stream};
+use nats_hindsight_model::rows::tables::{Server, server};
 
 use crate::check::Check;
 use crate::internal::Trouble;
-use crate::kit::{Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, WITH_STREAMS, scan};
+use crate::kit::{
+    Bad, Judged, Level, MEMORY_USERS, ON_SERVER_LOAD, Open, RowCheck, Seen, WITH_STREAMS, scan,
+    with_columns,
+};
 use crate::platform::memory_limit;
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -33,22 +35,10 @@ struct MemoryLimitNear;
 impl RowCheck for MemoryLimitNear {
     type Table = Server;
     type Past = Open;
-    const COLUMNS: &'static [&'static Declared] = &[
-        server::MEMORY.declared(),
-        server::MEMORY_LIMIT.declared(),
-        server::START.declared(),
-        stream::account::ID.declared(),
-        stream::account::NAME.declared(),
-        stream::NAME.declared(),
-        stream::STORAGE.declared(),
-        stream::BYTES.declared(),
-        open::KIND.declared(),
-        open::ACCOUNT.declared(),
-        open::NAME.declared(),
-        open::IP.declared(),
-        open::PENDING.declared(),
-        server::JETSTREAM.declared(),
-    ];
+    const COLUMNS: &'static [&'static Declared] = &with_columns::<{ 3 + MEMORY_USERS.len() }>(
+        &[server::MEMORY.declared(), server::MEMORY_LIMIT.declared(), server::START.declared()],
+        MEMORY_USERS,
+    );
     const CLIENTS: bool = true;
     const OR_STATSZ: bool = true;
 

@@ -8,7 +8,8 @@ use smol_str::SmolStr;
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::kit::{
-    Bad, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS, scan,
+    Bad, FirstSizes, Judged, Level, ON_SERVER_LOAD, Open, RowCheck, Seen, Storage, WITH_STREAMS,
+    scan,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -38,6 +39,7 @@ struct JetstreamStorageVsConfiguredLimit;
 struct Past {
     open: Open,
     limit: Option<Limit>,
+    sizes: FirstSizes,
 }
 
 /// The limit of a process.
@@ -78,6 +80,7 @@ impl RowCheck for JetstreamStorageVsConfiguredLimit {
         });
         let is_default = limit.as_ref().is_some_and(|limit| limit.is_default);
         past.limit = limit;
+        past.sizes.note(server);
         let storage = (|used| Reading::bytes("file storage", used), "max_file_store");
         level.measured(server.subject(), storage, at).judge(&SHARE, &mut past.open, at, |level| {
             let step = if is_default {
@@ -92,7 +95,7 @@ impl RowCheck for JetstreamStorageVsConfiguredLimit {
             let used =
                 format!("{} % of max_file_store ({})", level.percent(), level.of_limit("bytes"));
             let claim = Claim::new(Verb::BE, "low on JetStream file storage", step)
-                .breakdown(server.largest_streams(Storage::File))
+                .breakdown(past.sizes.fillers(server))
                 .run(Command::new("nats server report jetstream --host={server}"))
                 .then(server.raise_limit(Storage::File))
                 .detail(used.as_str())

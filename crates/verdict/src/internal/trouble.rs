@@ -105,6 +105,7 @@ troubles! {
     ServiceDown = "service_down": "A service has no instance that answers.";
     ServiceErrors = "service_errors": "A service answers with errors.";
     HighCount = "high_count": "There are very many subjects, subscriptions, connections or consumers.";
+    ConsumerLimit = "consumer_limit": "A stream is at or near max_consumers.";
     MixedVersions = "mixed_versions": "Servers or instances run different versions.";
     VersionHistory = "version_history": "Two versions ran side by side.";
     Drift = "drift": "Servers or instances that should be alike differ.";
@@ -152,5 +153,7 @@ troubles! {
     RollingRestart = "rolling_restart": "Servers were restarted or upgraded one at a time.";
     ScaleOut = "scale_out": "A server was added.";
     ScaleIn = "scale_in": "A server was shut down and removed from the meta group.";
+    StepDown = "step_down": "A server gave up some leaderships and kept others, without any sign of trouble.";
+    Deployment = "deployment": "A new version of a service replaced the old one without trouble.";
     ReplicaChange = "replica_change": "The number of replicas of a stream was changed.";
 }

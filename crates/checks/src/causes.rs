@@ -107,6 +107,7 @@ pub static LINKS: &[Link] = &[
     link(&[StreamFull, StreamFilling], LimitedBy, &[Sourcing]),
     link(&[StreamFull, StreamFilling], Stream, &[MessagesMissed]),
     link(&[ConnectionLimit], LimitedBy, &[ClientRejected]),
+    link(&[HighCount], Same, &[ConsumerLimit]),
     link(&[Expiry], Implicated, &[AccountBroken, ClientRejected]),
     link(&[MemoryStoreLow], Same, &[MemoryHigh]),
     link(&[CpuHigh], Implicated, &[Latency]),
@@ -120,8 +121,12 @@ pub static LINKS: &[Link] = &[
     link(&[Stranded], Implicated, &[AckFloorStuck]),
     link(&[Stranded], Same, &[AckFloorStuck]),
     // Somebody changed something.
-    link(&[StreamEdit], Affects, &[StreamFull, StreamFilling, MessagesMissed, HighCount])
-        .within(120),
+    link(
+        &[StreamEdit],
+        Affects,
+        &[StreamFull, StreamFilling, MessagesMissed, HighCount, ConsumerLimit],
+    )
+    .within(120),
     link(&[StreamDeleted], Origin, &[Sourcing]).within(180),
     link(
         &[ConsumerEdit],
@@ -209,7 +214,7 @@ pub static LINKS: &[Link] = &[
     link(&[RemoteClients], Same, &[GatewayTraffic]),
     // A consumer cannot work without its stream.
     link(&[NoLeader], Stream, ANY),
-    link(&[RollingRestart, ScaleIn, ScaleOut, ReplicaChange], PartOf, ANY),
+    link(&[RollingRestart, ScaleIn, ScaleOut, ReplicaChange, StepDown, Deployment], PartOf, ANY),
 ];
 
 /// What happens at one moment, and is worth naming before a problem even without a link.
@@ -232,11 +237,13 @@ pub const CHANGES: &[Trouble] = &[
     ScaleIn,
     ScaleOut,
     ReplicaChange,
+    StepDown,
+    Deployment,
 ];
 
 /// The changes that somebody makes to the applications or their permissions.
 pub const DELIBERATE: &[Trouble] =
-    &[Reload, StreamEdit, StreamDeleted, ConsumerEdit, ConsumerDeleted, Rollout];
+    &[Reload, StreamEdit, StreamDeleted, ConsumerEdit, ConsumerDeleted, Rollout, Deployment];
 
 /// Trouble whose cause often cannot be seen, so that the headline names a deliberate change just before it.
 pub const SYMPTOMS: &[Trouble] = &[
@@ -276,12 +283,42 @@ pub const fn expected_of(work: Trouble) -> &'static [Trouble] {
             RouteMissing,
             Churn,
             Stranded,
+            Latency,
         ],
-        ScaleOut => &[NotReady, NoMetaLeader, RouteMissing],
+        ScaleOut => &[NotReady, NoMetaLeader, RouteMissing, Latency],
+        StepDown => &[NoLeader, NoMetaLeader, ReplicaLag],
+        Deployment => &[MixedVersions],
         ReplicaChange => &[StreamEdit, ReplicaOffline, ReplicaLag, ReplicaCount],
         _ => &[],
     }
 }
+
+/// A change that is planned work, unless certain trouble goes with it.
+pub struct Uneventful {
+    pub change: Trouble,
+    pub work: Trouble,
+    pub unless: &'static [Trouble],
+}
+
+pub const UNEVENTFUL: &[Uneventful] = &[
+    Uneventful {
+        change: Elections,
+        work: StepDown,
+        unless: &[
+            ServerDown,
+            Restart,
+            ServerStall,
+            ReplicaOffline,
+            RouteMissing,
+            StaleConnection,
+            LeaderFlapping,
+            JetstreamUnhealthy,
+            DiskSlow,
+            CpuHigh,
+        ],
+    },
+    Uneventful { change: Rollout, work: Deployment, unless: &[ServiceDown, ServiceErrors, Drift] },
+];
 
 /// The first step for a change that is a finding, once it has caused trouble.
 pub const fn how_to_revert(change: Trouble) -> Option<&'static str> {

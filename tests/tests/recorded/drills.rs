@@ -160,8 +160,34 @@ fn planned_work_raises_no_alarm_unless_the_configuration_asks_for_one() {
 }
 
 #[test]
+fn routine_work_is_one_planned_event() {
+    for (drill, expected) in [
+        ("blue-green-250", "deployment geocoder"),
+        ("rolling-restart-244", "rolling_restart fra"),
+        ("scale-out-246", "scale_out mq-3"),
+        ("step-down-248", "step_down n1"),
+    ] {
+        let system = with_logs(drill);
+        assert_eq!(root(&system), expected);
+        assert_eq!(new_problems(&system).next().map(|it| it.says.to_string()), None, "{drill}");
+    }
+}
+
+#[test]
+fn a_stream_behind_a_cut_link_is_not_offline() {
+    let system = with_logs("gateway-cut-63");
+    let stream = system.findings.iter().find(|it| it.code == "JETSTREAM_008").unwrap();
+    assert!(stream.says.to_string().starts_with("stream CARTS is out of sight"), "{}", stream.says);
+}
+
+#[test]
 fn an_isolated_server_does_not_speak_for_the_meta_group() {
-    assert!(with_logs("server-cut-off-60").findings.iter().all(|it| it.code != "META_006"));
+    assert!(
+        with_logs("server-cut-off-60")
+            .findings
+            .iter()
+            .all(|it| it.code != "META_006" && it.trouble != Trouble::LeaderUnknown)
+    );
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use nats_hindsight_verdict::internal::{Circumstances, Role, Trouble};
+use nats_hindsight_verdict::internal::{Circumstances, Trouble};
 use serde_json::Value;
 
 use crate::check::Check;
@@ -232,28 +232,6 @@ impl Episode {
         let mut serious = self.changes.iter().filter(|change| change.severity > Severity::Info);
         let first = serious.next()?;
         serious.find(|change| change.severity > first.severity)
-    }
-
-    /// Whether it was there from the first epoch, which began at this time, lasts, and did not get worse.
-    pub(super) fn is_chronic(&self, start_ms: i64) -> bool {
-        let Span { opened, last_seen, closed, clock } = &self.span;
-        // Many checks need two epochs to judge. But data that is gone in the second was there in the first.
-        let is_loss = self.check.profile().role == Role::DataLoss;
-        let is_early = opened.moment.epoch == 0 || (opened.moment.epoch == 1 && !is_loss);
-        let is_first_look = opened.last_good.is_none() && is_early && opened.moment.at.is_none();
-        // Events reach their threshold some time after they began.
-        let always_repeats = self
-            .circumstances()
-            .counted_since
-            .is_some_and(|since| since.as_millisecond() <= start_ms)
-            && self.changes.iter().all(|change| change.face == self.changes[0].face)
-            && !self.span.is_exact();
-        let has_risen = !always_repeats
-            && self.onset.is_none()
-            && self.changes.first().is_some_and(|first| first.severity < self.worst_severity());
-        let was_there = is_first_look || always_repeats || self.period().by <= start_ms;
-        let goes_on = closed.is_none() && (!self.claim.is_event() || last_seen.epoch > 2);
-        was_there && goes_on && !has_risen && clock.is_none()
     }
 
     /// Gives it one severity from its beginning to its end.

@@ -21,6 +21,8 @@ pub struct Circumstances {
     pub silent_peers: Vec<SmolStr>,
     /// Whether that group has only one member.
     pub is_single_replica: bool,
+    /// Whether its subject is behind a cut link, where it may still work.
+    pub is_out_of_sight: bool,
     pub gain: Option<Gain>,
     /// The reason that Kubernetes gives, such as `OOMKilled`.
     pub reason: Option<SmolStr>,

@@ -171,10 +171,13 @@ impl<'a> Reader<'a> {
                 nodes[root].period.began().saturating_sub(nodes[*at].period.by) <= SHORTLY_MS
             });
             let earlier = near.filter(|at| {
+                // A log dates a restart by the end of the old process.
+                let is_same_stop = nodes[*at].trouble == Trouble::Restart
+                    && nodes[root].trouble == Trouble::ServerDown;
                 self.graph.causes[*at].is_empty()
                     && *at != root
-// A log dates a restart by the end of the old process.
-&& (nodes[*at].trouble != Trouble::Restart || nodes[root].trouble != Trouble::ServerDown)
+                    && !is_same_stop
+                    && !nodes[*at].is_in_another_cluster(&nodes[root])
                     && nodes[*at].may_cause(&nodes[root], Some(SHORTLY_MS))
             });
             (root, earlier.take(PRECEDENTS).collect())

@@ -6,6 +6,7 @@
 //! objects ─┘
 //! ```
 
+mod chronic;
 mod diagnosis;
 mod finding;
 mod link;
@@ -104,7 +105,8 @@ pub(super) fn conclude(
         show_name(subject, context.names);
     }
     let names = Names::in_claims(shown.iter().zip(episodes.iter().map(|episode| &episode.claim)));
-    let nodes = episodes.iter().map(|episode| Node::of_episode(episode, context.start_ms));
+    let chronic = context.start_ms.map(|start| chronic::ids(&episodes, start)).unwrap_or_default();
+    let nodes = episodes.iter().map(|it| Node::of_episode(it, chronic.contains(it.id.as_str())));
     let graph = Graph::of(nodes.chain(triggers.iter().map(Node::of_trigger)).collect());
     let reader = Reader::new(&graph, context, &names);
     let (links, diagnosis) =

@@ -26,8 +26,7 @@ pub(super) struct Node<'a> {
 }
 
 impl<'a> Node<'a> {
-    /// `start_ms` is the time of the first epoch, if there are enough of them to tell what is new.
-    pub(super) fn of_episode(episode: &'a Episode, start_ms: Option<i64>) -> Self {
+    pub(super) fn of_episode(episode: &'a Episode, is_chronic: bool) -> Self {
         Self {
             id: episode.id.clone(),
             trouble: episode.trouble(),
@@ -35,13 +34,13 @@ impl<'a> Node<'a> {
             claim: &episode.claim,
             period: episode.period(),
             episode: Some(episode),
-            is_chronic: start_ms.is_some_and(|start| episode.is_chronic(start)),
+            is_chronic,
             backlog: None,
         }
     }
 
     pub(super) fn of_trigger(trigger: &'a Trigger) -> Self {
-        let Trigger { trouble, subjects, claim, period, backlog } = trigger;
+        let Trigger { trouble, subjects, claim, period, backlog, .. } = trigger;
         Self {
             id: trigger.id(),
             trouble: *trouble,
@@ -105,6 +104,14 @@ impl<'a> Node<'a> {
             .into_iter()
             .map(|subject| (if is_filed_apart { via } else { Relation::Same }, subject))
             .collect()
+    }
+
+    /// Whether it happened to the servers of another cluster than that of `other`.
+    pub(super) fn is_in_another_cluster(&self, other: &Self) -> bool {
+        let own = &self.subjects[0];
+        matches!(own, Subject::Server { .. } | Subject::Cluster { .. })
+            && !matches!(other.subjects[0], Subject::Gateway { .. } | Subject::LeafNode { .. })
+            && other.subjects[0].cluster().is_some_and(|cluster| Some(cluster) != own.cluster())
     }
 
     pub(super) fn clock(&self) -> Option<&String> {

@@ -26,11 +26,11 @@ pub(super) fn impact(event: &Told<'_>) -> Sentence {
         };
         let findings: Vec<&Finding> = event.members.iter().copied().filter(is_felt).collect();
         if let Some(duration) = duration(&findings) {
+            let is_hidden = findings.iter().any(|it| it.claim.circumstances().is_out_of_sight);
+            let words =
+                if is_hidden { "could not be reached across the cut link" } else { felt.words };
             all.push(
-                event
-                    .names
-                    .with_kind(&subjects(&findings))
-                    .text(&format!(" {} {duration}", felt.words)),
+                event.names.with_kind(&subjects(&findings)).text(&format!(" {words} {duration}")),
             );
         }
     }
@@ -89,7 +89,7 @@ fn longest_possible(finding: &Finding) -> Option<i64> {
     between(finding.opened.last_good.as_ref()?.when(), finding.closed.as_ref()?.moment.when())
 }
 
-fn backlog(event: &Told<'_>, mut triggers: Vec<&Trigger>) -> Option<Sentence> {
+pub(super) fn backlog(event: &Told<'_>, mut triggers: Vec<&Trigger>) -> Option<Sentence> {
     triggers.retain(|trigger| trigger.backlog.is_some());
     triggers.sort_by_key(|trigger| Reverse(trigger.backlog));
     let worst = triggers.first()?;

@@ -32,6 +32,13 @@ fn with_backlog<'a>(chains: &Chains<'a>) -> Option<&'a Trigger> {
         .map(|(_, root)| root)
 }
 
+/// The change that the story tells instead of an old warning, although it gave no finding.
+pub(super) fn leading_change<'a>(events: &[Told<'a>]) -> Option<&'a Trigger> {
+    let lead = leading(events).filter(|lead| is_old_warning(lead))?;
+    with_backlog(lead.chains)
+        .or_else(|| lead.chains.diagnosis.triggers.iter().rfind(|it| it.planned))
+}
+
 /// A change in words, with the largest backlog that it caused.
 pub(super) fn with_effect(change: &Trigger, chains: &Chains<'_>) -> Sentence {
     let effects = chains.triggers_from(&BTreeSet::from([change.what.id.as_str()]));
@@ -57,17 +64,14 @@ pub(super) fn before_first(events: &[Told<'_>]) -> Option<Sentence> {
     if !std::ptr::eq(lead, events.first()?) {
         return Some(lead.sentence());
     }
-    with_backlog(lead.chains)
-        .filter(|_| is_old_warning(lead))
-        .map(|change| with_effect(change, lead.chains))
+    leading_change(events).map(|change| with_effect(change, lead.chains))
 }
 
 /// The root of what the headline begins with.
 pub(super) fn root(events: &[Told<'_>]) -> Option<Root> {
-    let lead = leading(events)?;
-    match with_backlog(lead.chains) {
-        Some(change) if is_old_warning(lead) => Some(change.what.clone()),
-        _ => lead.root(),
+    match leading_change(events) {
+        Some(change) => Some(change.what.clone()),
+        None => leading(events)?.root(),
     }
 }
 

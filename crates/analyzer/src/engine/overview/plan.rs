@@ -3,6 +3,7 @@
 use nats_hindsight_checks::causes::how_to_revert;
 
 use super::caveat::Caveat;
+use super::news::leading_change;
 use super::says::subjects;
 use super::steps;
 use super::told::{Clause, Told, lasts};
@@ -19,6 +20,9 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
     let (serious, mild) = events.split_at(serious);
     let mut all: Vec<Step> =
         caveat.first_step().filter(|_| report.lacks_nats()).into_iter().collect();
+    if let Some(change) = leading_change(events).filter(|it| !it.planned) {
+        all.push(Step { says: change.step.clone(), run: change.command.clone(), finding: None });
+    }
     if let Some((lead, rest)) = serious.split_first() {
         let (mut urgent, over): (Vec<_>, Vec<_>) = rest.iter().partition(|event| event.is_urgent());
         // A lost server often is the cause of what no link ties to it.
@@ -71,7 +75,9 @@ fn confirm(one: &Unproven, says_what: bool) -> Step {
 fn first_steps(event: &Told<'_>, report: &SystemReport) -> Vec<Step> {
     let end = report.end();
     let lasting = |clauses: &[Clause<'_>]| -> Vec<Step> {
-        let steps = clauses.iter().filter_map(|clause| step(event, &those(clause, lasts), 0, end));
+        let goes_on = |it: &Finding| lasts(it) || (!it.momentary && is_cut_short(it, report));
+        let steps =
+            clauses.iter().filter_map(|clause| step(event, &those(clause, goes_on), 0, end));
         steps.collect()
     };
     // A known cause is worth more than any search for one.
@@ -100,13 +106,24 @@ fn first_steps(event: &Told<'_>, report: &SystemReport) -> Vec<Step> {
     }
     let is_unseen = |finding: &Finding| {
         let is_logged_event = finding.momentary && finding.last_seen.at.is_some();
-        finding.closed.is_none() && !finding.is_current() && !is_logged_event
+        finding.closed.is_none()
+            && !finding.is_current()
+            && !is_logged_event
+            && !is_cut_short(finding, report)
     };
     let unseen: Vec<&Finding> = event.findings().filter(|finding| is_unseen(finding)).collect();
     let left =
         lasting(&event.effects).into_iter().next().or_else(|| look_again(event, &unseen, report));
     let over = event.causes.iter().map(|clause| those(clause, |finding| !is_unseen(finding)));
     left.into_iter().chain(over.filter_map(|findings| step(event, &findings, 0, end))).collect()
+}
+
+/// Whether a finding is out of sight only because the last epochs are incomplete, as when the collector was stopped.
+fn is_cut_short(finding: &Finding, report: &SystemReport) -> bool {
+    let later = report.epochs.get(finding.last_seen.epoch + 1..).unwrap_or_default();
+    finding.closed.is_none()
+        && (1..=2).contains(&later.len())
+        && later.iter().all(|epoch| !epoch.complete)
 }
 
 /// The first step for an event that began with a trigger or a change. Planned work needs none itself.

@@ -20,7 +20,8 @@ impl<'a> Told<'a> {
         let is_suspect = |it: &&Precedent| {
             it.ms <= JUST_BEFORE_MS
                 && DELIBERATE.contains(&it.change.kind)
-                && self.chains.diagnosis.links.iter().all(|link| link.cause != it.change.id)
+                && (it.change.kind == Trouble::Deployment
+                    || self.chains.diagnosis.links.iter().all(|link| link.cause != it.change.id))
         };
         match self.precedents().into_iter().find(is_suspect) {
             Some(precedent) if is_symptom => {

@@ -1,10 +1,12 @@
 //! The story of the worst event: cause, effect, state at the end, and how certain that is. Every sentence is made
 //! from what checks claim and from the links between their findings.
 
+use std::collections::BTreeSet;
+
 use super::caveat::{Caveat, joined};
 use super::chain::Chains;
 use super::events::are_mild;
-use super::news::{leading, with_effect};
+use super::news::{leading, leading_change, with_effect};
 use super::says::{sources, with_detail};
 use super::sentence::after;
 use super::told::{Clause, Told};
@@ -41,20 +43,28 @@ pub(super) fn story(
     let Some(lead) = leading(events) else {
         return Story { changed: routine(report, chains), ..story };
     };
+    if let Some(change) = leading_change(events) {
+        let effects = chains.triggers_from(&BTreeSet::from([change.what.id.as_str()]));
+        return Story {
+            cause: of_trigger(change).text("."),
+            began: trigger_began(change, report),
+            impact: impact::backlog(lead, effects)
+                .map(|it| it.capitalized().text("."))
+                .unwrap_or_default(),
+            ..story
+        };
+    }
     let others = events
         .iter()
         .filter(|event| event.severity > Severity::Info && !std::ptr::eq(*event, lead));
     let (chronic, rest): (Vec<_>, Vec<_>) =
         others.partition(|event| event.is_background() && !lead.is_background());
-    let trigger = lead.trigger.map(|it| with_detail(it.what.says.capitalized(), &it.detail));
+    let trigger = lead.trigger.map(of_trigger);
     Story {
         cause: trigger
             .or_else(|| lead.offline_clause())
             .map_or_else(|| sentences(&lead.causes, &[]), |it| it.text(".")),
-        began: lead.trigger.map_or_else(
-            || began(lead, report),
-            |it| Sentence::from("It began ").then(&since::of_trigger(it, report.end())).text("."),
-        ),
+        began: lead.trigger.map_or_else(|| began(lead, report), |it| trigger_began(it, report)),
         impact: impact::impact(lead),
         changed: if lead.is_background() { routine(report, chains) } else { precedents(lead) },
         background: if events[0].is_background() {
@@ -69,6 +79,14 @@ pub(super) fn story(
         sources: sources(lead.findings().flat_map(|finding| &finding.evidence)),
         ..story
     }
+}
+
+fn of_trigger(trigger: &Trigger) -> Sentence {
+    with_detail(trigger.what.says.capitalized(), &trigger.detail)
+}
+
+fn trigger_began(trigger: &Trigger, report: &SystemReport) -> Sentence {
+    Sentence::from("It began ").then(&since::of_trigger(trigger, report.end())).text(".")
 }
 
 fn began(lead: &Told<'_>, report: &SystemReport) -> Sentence {

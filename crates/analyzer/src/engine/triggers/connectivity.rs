@@ -32,7 +32,7 @@ pub(super) fn decide(
     episodes.retain(|it| {
         !(it.span.is_exact() && is_unresponsive(it) && covers(&all, &it.subject, it.period()))
     });
-    let hidden = majority::out_of_sight(tracks, scene, episodes);
+    let mut hidden = majority::out_of_sight(tracks, scene, episodes);
     let is_open = |all: &[Trigger], server: &Subject, period: Period| {
         !covers(all, server, period)
             && !hidden.iter().any(|(it, when)| it == server && when.overlaps(period))
@@ -76,21 +76,25 @@ pub(super) fn decide(
     for trigger in &mut all {
         backdate(trigger, episodes);
     }
+    for cut in all.iter().filter(|it| it.trouble == Trouble::LinkCut) {
+        hidden.extend(cut.subjects.iter().map(|end| (end.clone(), cut.period)));
+    }
+    majority::hide_assets(&hidden, episodes);
     all
 }
 
-/// Raft peers miss a server long before its routes close.
+/// Raft peers miss a server, and it misses them, long before its routes close.
 fn backdate(trigger: &mut Trigger, episodes: &[Episode]) {
     let lead = trigger.period.began() - COMPLAINS_MS..=trigger.period.by;
-    for episode in episodes
-        .iter()
-        .filter(|it| matches!(it.trouble(), Trouble::ReplicaOffline | Trouble::NoLeader))
-    {
+    for episode in episodes.iter().filter(|it| {
+        matches!(it.trouble(), Trouble::ReplicaOffline | Trouble::NoLeader | Trouble::NoMetaLeader)
+    }) {
         let period = episode.period();
         if lead.contains(&period.began())
             && episode
                 .circumstances()
                 .related_by(Relation::MissingPeer)
+                .chain([&episode.subject])
                 .any(|peer| trigger.subjects.contains(peer))
         {
             trigger.period = Period {
@@ -231,7 +235,14 @@ fn link_cut(ends: [Subject; 2], period: Period) -> Trigger {
     let claim = Claim::new(Verb::HAVE, "no route to each other", step)
         .run(Command::new(ROUTES))
         .detail("both kept running, and in contact with the rest of the cluster");
-    Trigger { trouble: Trouble::LinkCut, subjects: ends.into(), claim, period, backlog: None }
+    Trigger {
+        trouble: Trouble::LinkCut,
+        subjects: ends.into(),
+        claim,
+        period,
+        backlog: None,
+        if_planned: None,
+    }
 }
 
 pub(super) fn isolated(server: &Subject, period: Period, because: &str) -> Trigger {

@@ -22,7 +22,7 @@ pub(super) fn all(
     after: &State,
     interval: Period,
 ) -> Vec<Trigger> {
-    let mut all = elections(step, interval);
+    let mut all = elections(step, after, interval);
     for changes in step.changes.chunk_by(|a, b| a.change.thing == b.change.thing) {
         let changes: Vec<&Change> = changes.iter().map(|one| &one.change).collect();
         let thing = &changes[0].thing;
@@ -111,7 +111,7 @@ fn replica_change(before: &Facts, after: &Facts, changes: &[&Change]) -> Option<
     Some((Trouble::ReplicaChange, claim.run(Command::new("nats stream info {stream}"))))
 }
 
-fn elections(step: &Step<'_>, interval: Period) -> Vec<Trigger> {
+fn elections(step: &Step<'_>, after: &State, interval: Period) -> Vec<Trigger> {
     let mut by_server: BTreeMap<&str, Vec<&Change>> = BTreeMap::new();
     for change in step.changes.iter().map(|one| &one.change) {
         if let What::Changed { field, from, to } = &change.what
@@ -147,7 +147,35 @@ fn elections(step: &Step<'_>, interval: Period) -> Vec<Trigger> {
         .subject();
         let claim = Claim::new(Verb::event("lost"), format!("the leadership of {groups}"), step);
         let claim = claim.related(Relation::MissingPeer, [server.subject.clone()]);
-        all.push(Trigger::new(Trouble::Elections, server.subject.clone(), claim, interval));
+        let if_planned = step_down(name, &groups, after).map(Box::new);
+        all.push(Trigger {
+            if_planned,
+            ..Trigger::new(Trouble::Elections, server.subject.clone(), claim, interval)
+        });
     }
     all
+}
+
+/// A server that was out of contact loses all its leaderships, so one that keeps some was probably told to step down.
+fn step_down(server: &str, groups: &str, after: &State) -> Option<Claim> {
+    let leads = |facts: &&Facts| {
+        facts.hosts.len() > 1
+            && facts
+                .get(stream::LEADER)
+                .filter(|it| !it.is_empty())
+                .or_else(|| facts.get(consumer::LEADER))
+                .is_some_and(|it| it == server)
+    };
+    let kept = after.things.values().filter(leads).count();
+    (kept > 0).then(|| {
+        Claim::new(
+            Verb::event("handed over"),
+            format!("the leadership of {groups}"),
+            "check that the step-down was intended",
+        )
+        .detail(format!(
+            "it still leads {}, as after a step-down",
+            count(kept, "Raft group", "Raft groups")
+        ))
+    })
 }

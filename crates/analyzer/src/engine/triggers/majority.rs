@@ -9,6 +9,7 @@ use super::connectivity::{is_down, is_unresponsive, isolated, kept_running, time
 use crate::engine::episode::{Episode, Period};
 use crate::internal::{Relation, Trouble};
 use crate::report::Subject;
+use crate::verdict::{Claim, Phrase, Verb};
 
 /// Makes a lost gateway or leafnode connection the cause of the silence behind it, unless something shows that these
 /// servers ended. Returns the servers, each with the time in which it was out of sight.
@@ -60,6 +61,43 @@ pub(super) fn out_of_sight(
     all
 }
 
+/// A stream or consumer that is only on servers behind a cut link is not offline.
+pub(super) fn hide_assets(hidden: &[(Subject, Period)], episodes: &mut [Episode]) {
+    let ended: Vec<(Subject, Period)> = episodes
+        .iter()
+        .filter(|it| it.trouble() == Trouble::ServerDown && !is_unresponsive(it))
+        .map(|it| (it.subject.clone(), it.period()))
+        .collect();
+    for episode in episodes.iter_mut().filter(|it| it.trouble() == Trouble::NoLeader) {
+        let is_among = |all: &[(Subject, Period)], host: &Subject| {
+            all.iter().any(|(server, period)| server == host && period.overlaps(episode.period()))
+        };
+        let hosts: Vec<&Subject> =
+            episode.circumstances().related_by(Relation::MissingPeer).collect();
+        let is_hidden = !hosts.is_empty()
+            && hosts.iter().all(|host| is_among(hidden, host) && !is_among(&ended, host));
+        // What a member logs about its own group is true on its side of the link.
+        if !is_hidden
+            || episode.span.is_exact()
+            || matches!(episode.subject, Subject::MetaGroup { .. })
+        {
+            continue;
+        }
+        let names: Vec<&str> = hosts.iter().map(|host| host.short_name()).collect();
+        let step = Phrase::from("restore the connection to ").names(&names);
+        let detail =
+            Phrase::default().names(&names).text(" may still serve clients on the other side");
+        let mut claim = Claim::new(Verb::BE, "out of sight", step)
+            .detail(detail)
+            .concluded("its servers are behind a cut link, and nothing shows that they stopped")
+            .instead_of(&episode.claim);
+        claim.circumstances_mut().is_out_of_sight = true;
+        episode.first_claim = Some(Box::new(claim.clone()));
+        episode.claim = claim;
+        "its servers are behind a cut link".clone_into(&mut episode.summary);
+    }
+}
+
 /// The trigger for a server that answered without any route, if its peers kept running. The last server of a cluster
 /// has no routes either. What that server alone concluded about the others is dropped.
 pub(super) fn alone(
@@ -94,6 +132,9 @@ pub(super) fn alone(
             Trouble::ServerDown => is_away(&episode.subject),
             Trouble::NoLeader | Trouble::ReplicaOffline => {
                 missing.peek().is_some() && missing.all(is_away)
+            }
+            Trouble::LeaderUnknown => {
+                episode.subject.cluster().is_none_or(|it| Some(it) == server.cluster())
             }
             _ => false,
         };

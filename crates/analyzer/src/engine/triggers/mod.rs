@@ -11,6 +11,7 @@
 //! | `connectivity` | whether a server was hung or isolated, or one link was cut |
 //! | `majority` | what only seems lost, from an isolated server or across a cut gateway |
 //! | `operations` | planned work, and the effects that it absorbs |
+//! | `uneventful` | step-downs and deployments |
 
 mod absences;
 mod backlog;
@@ -21,6 +22,7 @@ mod load;
 mod majority;
 mod operations;
 mod rollouts;
+mod uneventful;
 
 use std::collections::BTreeMap;
 
@@ -46,11 +48,13 @@ pub(super) struct Trigger {
     pub(super) period: Period,
     /// The most messages that a consumer was behind.
     pub(super) backlog: Option<u64>,
+    /// What to say instead if no trouble goes with it. Without this, it is never taken for planned work.
+    if_planned: Option<Box<Claim>>,
 }
 
 impl Trigger {
     fn new(trouble: Trouble, subject: Subject, claim: Claim, period: Period) -> Self {
-        Self { trouble, subjects: vec![subject], claim, period, backlog: None }
+        Self { trouble, subjects: vec![subject], claim, period, backlog: None, if_planned: None }
     }
 
     pub(super) fn id(&self) -> String {
@@ -144,6 +148,7 @@ pub(super) fn conclude(
         is_same
     });
     load::drop_repeated(&mut all);
+    uneventful::mark_as_planned(&mut all, episodes);
     operations::absorb(&all, episodes);
     all
 }

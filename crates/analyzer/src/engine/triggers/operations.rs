@@ -34,11 +34,11 @@ pub(super) fn of_servers(
         .filter(|it| it.is_restart() && it.period.until - it.period.by < STEP_MS)
         .collect();
     restarts.sort_by_key(|it| (it.before.subject.cluster(), started(it)));
+    // The replies of an epoch arrive some seconds after its start.
     let is_next = |a: &&Absence, b: &&Absence| {
         a.before.subject.cluster() == b.before.subject.cluster()
             && b.period.by - a.period.until < STEP_MS
-// The replies of an epoch arrive some seconds after its start.
-&& started(a) < b.period.by + ELECTION_MS / 3
+            && started(a) < b.period.by + ELECTION_MS / 3
             && started(b) - started(a) > 1000
     };
     let mut all: Vec<Trigger> = restarts.chunk_by(is_next).filter_map(rolling).collect();

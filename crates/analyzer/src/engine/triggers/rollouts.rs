@@ -93,6 +93,9 @@ impl Rollout {
             .name(&self.old)
             .text(", and read the logs of its instances on ")
             .name(&self.new);
+        let planned =
+            Claim::new(Verb::WAS, what.clone(), "check that its clients work with the new version");
+        let mut if_planned = Some(Box::new(planned));
         let mut claim =
             Claim::new(Verb::WAS, what, step).run(Command::new("nats service stats {service}"));
         let percent = |served: Served| served.errors.saturating_mul(100) / served.requests.max(1);
@@ -107,7 +110,11 @@ impl Rollout {
                 .name(&self.old)
                 .text(&failed(self.served_by_old));
             claim = claim.detail(contrast).related(Relation::Affects, [service.clone()]);
+            if_planned = None;
         }
-        Trigger::new(Trouble::Rollout, service.clone(), claim, self.period)
+        Trigger {
+            if_planned,
+            ..Trigger::new(Trouble::Rollout, service.clone(), claim, self.period)
+        }
     }
 }

@@ -148,7 +148,7 @@ fn consumer_leak(stage: &mut Stage) -> Result<Fault> {
     page.wait_successes(150)?;
     page.wait_failures(10)?;
     Ok(Fault::new(format!("a client leaks consumers up to max_consumers of {stream}"))
-        .cause(&["consumer_leak", "high_count"], &on_stream(stream)))
+        .cause(&["consumer_leak", "high_count", "consumer_limit"], &on_stream(stream)))
 }
 
 fn subscription_leak(stage: &mut Stage) -> Result<Fault> {

@@ -92,7 +92,7 @@ fn step_down(stage: &mut Stage) -> Result<Fault> {
         pause(Duration::from_secs(1))?;
     }
     Ok(Fault::new("the meta leader and seven stream leaders step down")
-        .cause(&["elections"], &stage.everywhere()))
+        .cause(&["step_down", "elections"], &stage.everywhere()))
 }
 
 fn replica_change(stage: &mut Stage) -> Result<Fault> {
@@ -117,7 +117,7 @@ fn blue_green(stage: &mut Stage) -> Result<Fault> {
         stage.clients.get(&name)?.stop();
     }
     Ok(Fault::new(format!("a blue/green deployment of {service} {version}"))
-        .cause(&["rollout"], &on_service(service)))
+        .cause(&["deployment", "rollout"], &on_service(service)))
 }
 
 fn ephemeral_reader(stage: &mut Stage) -> Result<Fault> {

@@ -1,4 +1,3 @@
-
 use super::{Claim, Phrase, Verb};
 use crate::report::Sentence;
 

@@ -6,6 +6,7 @@
 mod blanks;
 mod disagreement;
 mod evidence;
+mod explained;
 mod kit;
 mod logged;
 mod services;

@@ -85,6 +85,7 @@ fn story(text: &mut String, system: &SystemReport) {
     let cause = if story.effect.is_empty() { "Finding" } else { "Cause" };
     let parts = [
         (cause, &story.cause),
+        ("Meaning", &story.means),
         ("When", &story.began),
         ("Effect", &story.effect),
         ("Impact", &story.impact),

@@ -187,7 +187,8 @@ impl Episode {
     }
 
     pub(super) fn trouble(&self) -> Trouble {
-        self.check.profile().trouble_of(&self.circumstances().kind)
+        let known = self.circumstances();
+        known.trouble.unwrap_or_else(|| self.check.profile().trouble_of(&known.kind))
     }
 
     pub(super) fn worst_severity(&self) -> Severity {

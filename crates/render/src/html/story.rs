@@ -20,6 +20,7 @@ pub(super) fn section(page: &Page<'_>) -> Markup {
     let cause = if story.effect.is_empty() { "Problem" } else { "Cause" };
     let parts = [
         (cause, &story.cause),
+        ("Meaning", &story.means),
         ("When", &story.began),
         ("Effect", &story.effect),
         ("Impact", &story.impact),

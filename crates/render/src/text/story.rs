@@ -20,6 +20,7 @@ pub(super) fn draw(canvas: &mut Canvas, system: &SystemReport) {
     if !story.effect.is_empty() || !headline.says.to_string().contains(&cause) {
         canvas.labelled(0, if story.effect.is_empty() { "what" } else { "cause" }, &cause);
     }
+    canvas.labelled(0, "means", &story.means.to_string());
     canvas.labelled(0, "effect", &story.effect.to_string());
     canvas.labelled(0, "impact", &story.impact.to_string());
     canvas.labelled(0, "when", &format!("{} {}", story.began, story.at_end));

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use smol_str::SmolStr;
 
-use super::Relation;
+use super::{Relation, Trouble};
 use crate::report::Subject;
 
 /// What a check knows about a finding besides its words.
@@ -11,6 +11,9 @@ use crate::report::Subject;
 pub struct Circumstances {
     /// Which of the cases of its check it is; empty if the check has only one.
     pub kind: SmolStr,
+    /// Its class, if that follows from a message and not from its check.
+    pub trouble: Option<Trouble>,
+    pub meaning: Option<Meaning>,
     /// The other subjects that are involved.
     pub related: Vec<(Relation, Subject)>,
     /// When the symptom began, if that was before the check could confirm it.
@@ -34,6 +37,15 @@ pub struct Circumstances {
     pub start: Option<Timestamp>,
     /// Whether the cluster that it is about is a single server without a cluster.
     pub is_standalone: bool,
+}
+
+/// What the catalogue says of the message behind a finding.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Meaning {
+    pub means: String,
+    pub causes: String,
+    /// 0 for a symptom with many possible causes, 1 for most messages, and 2 for one that names the cause.
+    pub specificity: u8,
 }
 
 /// What acting on advice would gain.

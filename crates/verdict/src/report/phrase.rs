@@ -39,6 +39,10 @@ impl Verb {
     pub const WAS: Self =
         Self { now: ["was", "were"], maybe: ["have been", ""], is_event: true, ..Self::BE };
 
+    /// No verb and no subject before the words, which are a whole clause about an event.
+    #[doc(hidden)]
+    pub const CLAUSE: Self = Self::event("");
+
     pub(super) const fn is_event(self) -> bool {
         self.is_event
     }

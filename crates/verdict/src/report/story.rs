@@ -15,6 +15,10 @@ pub struct Story {
     pub began: Sentence,
     /// What followed from it.
     pub effect: Sentence,
+    /// What the message that it began with means, and its usual causes.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Sentence::is_empty")]
+    pub means: Sentence,
     /// What applications felt, and for how long.
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Sentence::is_empty")]

@@ -172,7 +172,7 @@ pub(super) fn event<'a>(
     })
 }
 
-/// The worst first; among equals what is new, what lasts, lost data, what had the most effects, and then what began last. The risks
+/// The worst first; among equals what is new, what names its cause, what lasts, lost data, what had the most effects, and then what began last. The risks
 /// of a release come after all other warnings, and advice comes last, by its gain.
 fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>) -> impl Ord + use<> {
     let serious = || event.lines.iter().filter(|line| line.severity > Severity::Info);
@@ -193,7 +193,20 @@ fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>) -> impl Ord + use<> {
         !advice && all().any(|finding| finding.root_cause.is_some())
     };
     let is_loss = problems().any(|finding| finding.role == Role::DataLoss);
-    let weight = (has_happened, severity, is_new, lasts, is_loss, gain, serious().count(), newest);
+    let specificity = all()
+        .map(|it| it.claim.circumstances().meaning.as_ref().map_or(1, |it| it.specificity))
+        .max();
+    let weight = (
+        has_happened,
+        severity,
+        is_new,
+        specificity,
+        lasts,
+        is_loss,
+        gain,
+        serious().count(),
+        newest,
+    );
     (advice, Reverse(weight), event.root.clone())
 }
 

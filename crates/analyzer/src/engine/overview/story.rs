@@ -65,6 +65,7 @@ pub(super) fn story(
             .or_else(|| lead.offline_clause())
             .map_or_else(|| sentences(&lead.causes, &[]), |it| it.text(".")),
         began: lead.trigger.map_or_else(|| began(lead, report), |it| trigger_began(it, report)),
+        means: meaning(lead),
         impact: impact::impact(lead),
         changed: if lead.is_background() { routine(report, chains) } else { precedents(lead) },
         background: if events[0].is_background() {
@@ -78,6 +79,16 @@ pub(super) fn story(
         doubt: doubt(lead),
         sources: sources(lead.findings().flat_map(|finding| &finding.evidence)),
         ..story
+    }
+}
+
+fn meaning(lead: &Told<'_>) -> Sentence {
+    let known = lead.origin().into_iter().find_map(|it| it.claim.circumstances().meaning.as_ref());
+    match known {
+        Some(known) if lead.trigger.is_none() => {
+            format!("{} Usual causes: {}", known.means, known.causes).into()
+        }
+        _ => Sentence::default(),
     }
 }
 

@@ -264,6 +264,9 @@ impl Claim {
     /// The sentence without its detail.
     #[doc(hidden)]
     pub fn short(&self, subjects: &Sentence, several: bool, over: bool) -> Sentence {
+        if self.verb == Verb::CLAUSE {
+            return self.what.about(subjects);
+        }
         let verb = self.verb.form(several, over);
         let what = self.together.as_ref().filter(|_| several).unwrap_or(&self.what);
         let what = what.about(subjects).of(several);

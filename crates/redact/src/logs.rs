@@ -226,7 +226,7 @@ impl Naming<'_> {
             }
             Origin::Syslog => format!("{start}{priority}nats-server[{}]: ", line.pid.unwrap_or(0)),
             Origin::Supervisor => start + "systemd[1]: nats-server.service: ",
-            Origin::Bare | Origin::Skipped => start,
+            Origin::Bare | Origin::Logger { .. } | Origin::Skipped => start,
         }
     }
 

@@ -7,6 +7,7 @@ use std::io::{self, BufRead, BufReader, Read};
 
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 
+use super::logger;
 use super::record::{Key, Record};
 use super::stream::MAX_LINE;
 
@@ -102,6 +103,8 @@ struct Walk<'a, 's> {
 struct Open {
     record: Record,
     text: Option<(Vec<u8>, u64)>,
+    /// What stands under `msg`. It is the text of an object that has a level and no other text.
+    msg: Option<(Vec<u8>, u64)>,
     /// Docker has a text under `stream`, where Loki has labels.
     is_docker: bool,
 }
@@ -113,6 +116,8 @@ enum At {
     Item,
     Key(Key),
     Stream,
+    Msg,
+    Level,
     /// The `values` of Loki, and one `[time, line]` of them.
     Values,
     Pair,
@@ -130,8 +135,8 @@ impl<'w, 's> Seed<'_, 'w, 's> {
     }
 
     fn set_text(self, text: &[u8]) {
-        self.open.text =
-            Some((text[..text.len().min(MAX_LINE)].to_vec(), self.walk.place.line.get()));
+        let place = if self.at == At::Msg { &mut self.open.msg } else { &mut self.open.text };
+        *place = Some((text[..text.len().min(MAX_LINE)].to_vec(), self.walk.place.line.get()));
     }
 
     /// Reads a line with the labels that are known so far, and hands it on.
@@ -139,6 +144,10 @@ impl<'w, 's> Seed<'_, 'w, 's> {
         let record = Record { stamp: None, ..self.open.record.clone() };
         let mut open = Open { record, ..Open::default() };
         read(&mut Seed { walk: self.walk, open: &mut open, at: At::Key(Key::Other) })?;
+        open.record.has_msg = open.text.is_none() && open.record.logger_level.is_some();
+        if open.record.has_msg {
+            open.text = open.msg;
+        }
         if let Some((text, number)) = open.text {
             open.record.is_partial =
                 open.is_docker && text.len() >= 16 << 10 && !text.ends_with(b"\n");
@@ -204,7 +213,8 @@ impl<'de> Visitor<'de> for Seed<'_, '_, '_> {
 
     fn visit_str<E>(self, text: &str) -> Result<(), E> {
         match self.at {
-            At::Key(Key::Text) => self.set_text(text.as_bytes()),
+            At::Key(Key::Text) | At::Msg => self.set_text(text.as_bytes()),
+            At::Level => self.open.record.logger_level = logger::level(text),
             At::Key(key) => self.open.record.set(key, text.as_bytes()),
             At::Stream => self.open.is_docker = true,
             At::Item | At::Values | At::Pair => {}
@@ -223,7 +233,10 @@ impl<'de> Visitor<'de> for Seed<'_, '_, '_> {
         Ok(())
     }
 
-    fn visit_f64<E>(self, _: f64) -> Result<(), E> {
+    fn visit_f64<E>(self, seconds: f64) -> Result<(), E> {
+        if self.at == At::Key(Key::Time) {
+            self.open.record.set(Key::Time, format!("{seconds:.6}").as_bytes());
+        }
         Ok(())
     }
 
@@ -257,6 +270,8 @@ impl Visitor<'_> for Name {
     fn visit_str<E>(self, name: &str) -> Result<At, E> {
         Ok(match (name, self.0) {
             ("values", _) => At::Values,
+            ("msg", _) => At::Msg,
+            ("level" | "severity", _) => At::Level,
             ("stream", _) => At::Stream,
             ("name", At::Key(Key::Pod | Key::Container | Key::Host)) => self.0,
             _ => At::Key(Key::named(name)),

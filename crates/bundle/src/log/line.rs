@@ -13,6 +13,11 @@ pub enum Origin {
     Unsure,
     /// It has the tag of nats-server: a message without a header, or a line of standard error.
     Syslog,
+    /// The logger of an application wrote it, for an embedded server or for the application itself.
+    Logger {
+        /// Whether it may also be the record of a log store, which gives a level to standard error too.
+        may_be_stderr: bool,
+    },
     /// systemd, the kernel or compose, about a process that may be a server.
     Supervisor,
     /// It has no header: standard error of the server, another program, or prose.

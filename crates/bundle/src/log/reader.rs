@@ -12,7 +12,7 @@ use super::line::{Line, Origin};
 use super::record::Record;
 use super::stream::{MAX_LINE, each_line, without_colours};
 use super::torn::{Torn, without_cut_value};
-use super::{json, wrapper};
+use super::{json, logger, wrapper};
 use crate::holes::Collapsed;
 
 /// Most JSON records inside each other.
@@ -46,7 +46,20 @@ pub struct Summary {
 /// Whether a text is worth reading line by line. This is much faster than that.
 pub fn may_hold_lines(text: &[u8]) -> bool {
     let signs = ["INF", "WRN", "ERR", "FTL", "DBG", "TRC", "nats-server", "pid["];
-    signs.iter().any(|sign| memmem::find(text, sign.as_bytes()).is_some())
+    let of_loggers = [
+        "level=",
+        "lvl=",
+        "\"level\":\"",
+        "\"level\": \"",
+        "\"severity\":",
+        "WARN",
+        "FATA",
+        "\tinfo\t",
+        "\twarn\t",
+        "\terror\t",
+        "\tfatal\t",
+    ];
+    signs.iter().chain(&of_loggers).any(|sign| memmem::find(text, sign.as_bytes()).is_some())
 }
 
 /// The order of a log, by the times at its start.
@@ -250,7 +263,31 @@ impl Reader<'_> {
             return (self.each)(&Line::new(number, Origin::Skipped, b""));
         }
         let (label, within) = record.label();
-        self.deliver(&Line { label, within, stamp: record.stamp, ..line });
+        let line = Line { label, within, stamp: record.stamp, ..line };
+        if line.origin == Origin::Bare && self.payload.is_none() {
+            self.bare(&line, &record);
+        } else {
+            self.deliver(&line);
+        }
+    }
+
+    /// Hands on a line without a header, which may be that of a logger.
+    fn bare(&mut self, line: &Line<'_>, record: &Record) {
+        // Browsers and mail programs put non-breaking spaces into a paste.
+        let spaced = (!line.message.is_ascii())
+            .then(|| str::from_utf8(line.message).unwrap_or_default().replace('\u{a0}', " "));
+        let text = spaced.as_ref().map_or(line.message, String::as_bytes);
+        if let Some(logged) = logger::parse(text, line.stamp.is_some()) {
+            let stamp = line.stamp.filter(|it| it.offset.is_some()).or(logged.stamp).or(line.stamp);
+            let origin = Origin::Logger { may_be_stderr: false };
+            let (level, message) = (Some(logged.level), logged.message.as_bytes());
+            self.deliver(&Line { origin, stamp, level, message, ..*line });
+        } else if record.logger_level.is_some() {
+            let origin = Origin::Logger { may_be_stderr: !record.has_msg };
+            self.deliver(&Line { origin, level: record.logger_level, ..*line });
+        } else {
+            self.deliver(line);
+        }
     }
 
     fn unwrap<'t>(&mut self, record: &mut Record, text: &'t [u8], number: u64) -> Line<'t> {

@@ -67,6 +67,9 @@ pub(super) struct Record {
     pub(super) program: SmolStr,
     pub(super) pid: Option<i64>,
     pub(super) level: Option<Level>,
+    /// The level in the record of a logger, and whether the text stood under `msg`, which log stores do not use.
+    pub(super) logger_level: Option<Level>,
+    pub(super) has_msg: bool,
     /// Whether a container runtime cut the line, so that the next one is its rest.
     pub(super) is_partial: bool,
 }

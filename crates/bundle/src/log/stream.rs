@@ -59,7 +59,7 @@ pub(super) fn each_line(source: &mut dyn Read, mut each: impl FnMut(&[u8])) -> i
 }
 
 /// A line without the sequences that colour it on a terminal.
-pub(super) fn without_colours(line: &[u8]) -> Vec<u8> {
+pub(crate) fn without_colours(line: &[u8]) -> Vec<u8> {
     let mut parts = line.split(|byte| *byte == 0x1b);
     let mut plain = parts.next().unwrap_or_default().to_vec();
     for part in parts {

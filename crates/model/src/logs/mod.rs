@@ -17,6 +17,7 @@
 
 mod burst;
 mod catalogue;
+mod embedded;
 mod fold;
 mod join;
 mod mask;
@@ -27,6 +28,7 @@ mod zones;
 
 pub use burst::{About, Burst, Place};
 pub use catalogue::{CATALOGUE, Entry, Kind, Normal};
+pub(crate) use embedded::Embedded;
 pub use fold::{Copier, OnLine, OnPiece, pieces};
 pub(crate) use fold::{Folder, LogFile};
 pub use join::{UNUSED_ZONE, of_systems};

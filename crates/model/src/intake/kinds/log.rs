@@ -13,7 +13,7 @@ use nats_hindsight_snapshot::format::source::read_up_to;
 use super::{Candidate, Found, HEAD};
 use crate::intake::digest::InputDigest;
 use crate::intake::input::{FileState, InputSource, Outcome};
-use crate::logs::{Copier, Folder, LogFile};
+use crate::logs::{Copier, Embedded, Folder, LogFile};
 
 /// A file with more bytes than this is a log if its first 64 KiB have a line of a server, and then holds nothing else.
 pub(super) const SMALL: u64 = 4 << 20;
@@ -49,7 +49,10 @@ fn fold(
     let order = log::order(head);
     let mut folder = Folder::new(order);
     let (copy, mut copy_line) = copier.map(Copier::begin).unzip();
+    let mut embedded = Embedded::default();
     let summary = log::read(source, order, limits.max_text, &mut |line| {
+        let attributed = embedded.attribute(line);
+        let line = attributed.as_ref().unwrap_or(line);
         if folder.add(line) {
             on_line(line.number);
             if let Some(copy_line) = &mut copy_line {

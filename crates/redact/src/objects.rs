@@ -1,7 +1,7 @@
 //! Writes the decoded fields of Kubernetes objects as lists that `kubectl` could have printed.
 
 use nats_hindsight_model::platform::{
-    Condition, Container, Controller, Event, Kind, Meta, Node, Platform, Pod,
+    Condition, Container, Controller, Event, Kind, Meta, Node, Platform, Pod, message_with,
 };
 use nats_hindsight_model::rows::Holds;
 use serde_json::{Value, json};
@@ -150,13 +150,16 @@ impl Naming<'_> {
         };
         let ((containers, statuses), (first, first_statuses)) = (of(false), of(true));
         let mut object = self.object(Kind::Pod, &pod.meta);
+        if let Some(printed) = pod.printed {
+            object["printed"] = json!(printed);
+        }
         object["spec"] = json!({
             "nodeName": self.name(&pod.node), "hostNetwork": pod.host_network, "containers": containers, "initContainers": first,
         });
         object["status"] = json!({
             "phase": self.fixed(&pod.phase),
             "reason": self.fixed(&pod.reason),
-            "message": self.found(&pod.resource),
+            "message": message_with(&pod.resource),
             "startTime": pod.start,
             "podIPs": pod.ips.iter().map(|ip| json!({"ip": self.text(Holds::Address, ip)})).collect::<Value>(),
             "conditions": self.conditions(&pod.conditions),
@@ -164,15 +167,6 @@ impl Naming<'_> {
             "initContainerStatuses": first_statuses,
         });
         object
-    }
-
-    /// A message in which the reader finds this word.
-    fn found(&self, word: &str) -> Option<String> {
-        match word {
-            "" => None,
-            "liveness" | "startup" => Some(format!("{word} probe")),
-            _ => Some(format!("low on resource: {}", self.fixed(word))),
-        }
     }
 
     fn controller(&self, it: &Controller) -> Value {
@@ -198,7 +192,7 @@ impl Naming<'_> {
         let path = format!("spec.containers{{{}}}", self.container_name(&event.container));
         object["involvedObject"] = json!({"kind": "Pod", "name": self.name(&event.pod), "uid": self.name(&event.pod_uid), "fieldPath": path});
         object["reason"] = json!(self.fixed(&event.reason));
-        object["message"] = json!(self.found(&event.word));
+        object["message"] = json!(message_with(&event.word));
         object["source"] = json!({"host": self.name(&event.node)});
         object["firstTimestamp"] = json!(event.times.first());
         object["eventTime"] = json!(event.times.get(1));

@@ -7,7 +7,7 @@ use serde_json::Value;
 use smol_str::{SmolStr, ToSmolStr as _};
 
 use super::objects::{
-    Condition, Container, Controller, Event, Kind, Meta, Node, Objects, Pod, Run,
+    Condition, Container, Controller, Event, EventKind, Kind, Meta, Node, Objects, Pod, Run,
 };
 
 impl Objects {
@@ -150,6 +150,7 @@ fn pod(meta: Meta, object: &Value) -> Pod {
         resource: text(&status["message"]),
         start: time(&status["startTime"]),
         ips,
+        printed: serde_json::from_value(object["printed"].clone()).unwrap_or_default(),
         conditions: conditions(status),
         containers: of("containers", "containerStatuses", false)
             .chain(of("initContainers", "initContainerStatuses", true))
@@ -239,5 +240,8 @@ fn event(meta: Meta, object: &Value) -> Option<Event> {
         node: text(&either("source", "deprecatedSource")["host"]),
         times,
     };
-    event.kind().is_some().then_some(event)
+    // The conditions of a pod say the same as these, and a dump has many of them.
+    let is_redundant = matches!(event.kind()?, EventKind::NotScheduled | EventKind::Unhealthy)
+        && !event.pod_uid.is_empty();
+    (!is_redundant).then_some(event)
 }

@@ -24,7 +24,7 @@ pub(super) enum Kept {
 use Kept::{Fields, Scalar, Word};
 
 /// What is searched for in a message, and the word that is kept for it.
-const WORDS: [(&str, &str); 7] = [
+const WORDS: [(&str, &str); 18] = [
     ("low on resource: memory", "memory"),
     ("low on resource: ephemeral-storage", "ephemeral-storage"),
     ("low on resource: pids", "pids"),
@@ -32,7 +32,27 @@ const WORDS: [(&str, &str); 7] = [
     ("liveness probe", "liveness"),
     ("startup probe", "startup"),
     ("Cancelling deletion", "cancelled"),
+    ("Liveness probe", "liveness"),
+    ("Startup probe", "startup"),
+    ("Readiness probe", "readiness"),
+    ("PersistentVolumeClaims", "claim"),
+    ("persistent volumes to bind", "claim"),
+    ("Insufficient memory", "ram"),
+    ("Insufficient cpu", "cpu"),
+    ("volume node affinity", "zone"),
+    ("affinity", "affinity"),
+    ("topology spread", "affinity"),
+    ("taint ", "taint"),
 ];
+
+pub(super) fn word_in(message: &str) -> Option<&'static str> {
+    WORDS.iter().find(|(sign, _)| message.contains(sign)).map(|(_, word)| *word)
+}
+
+/// A message of which this word is kept.
+pub fn message_with(word: &str) -> Option<&'static str> {
+    WORDS.iter().find(|(_, kept)| *kept == word).map(|(sign, _)| *sign)
+}
 
 const RESOURCES: Kept = Fields(&[("limits", Fields(&[("memory", Scalar)]))]);
 const CONTAINERS: Kept = Fields(&[("name", Scalar), ("image", Scalar), ("resources", RESOURCES)]);
@@ -133,6 +153,7 @@ pub(super) const OBJECT: &[(&str, Kept)] = &[
     ("metadata", METADATA),
     ("spec", SPEC),
     ("status", STATUS),
+    ("printed", Fields(&[("form", Scalar), ("age", Scalar), ("since_restart", Scalar)])),
     ("reason", Scalar),
     ("message", Word),
     ("note", Word),
@@ -202,9 +223,7 @@ impl<'de> Visitor<'de> for Kept {
         Ok(match self {
             // Support bundles write `***HIDDEN***` for what they have redacted.
             Scalar if text.len() <= MAX_TEXT && !text.contains("***") => text.into(),
-            Word => {
-                WORDS.iter().find(|(sign, _)| text.contains(sign)).map(|(_, word)| *word).into()
-            }
+            Word => word_in(text).into(),
             Scalar | Fields(_) => Value::Null,
         })
     }

@@ -7,17 +7,22 @@
 //! | `documents` | reads JSON and YAML item by item, within limits |
 //! | `sections` | tells the logs in `kubectl cluster-info dump` from its objects |
 //! | `pasted` | finds objects among other text |
+//! | `printed` | reads the tables and descriptions that `kubectl` prints for people |
 
 mod convert;
 mod documents;
 mod fields;
 mod objects;
 mod pasted;
+mod printed;
 mod sections;
 
 pub use documents::{Failure, MAX_OBJECTS, Reading, may_hold_objects, read};
+pub use fields::message_with;
 pub use objects::{
-    Condition, Container, Controller, Event, EventKind, Kind, Meta, Node, Objects, Pod, Run,
+    Condition, Container, Controller, Event, EventKind, Form, Kind, Meta, Node, Objects, Pod,
+    Printed, Run,
 };
 pub use pasted::in_text;
+pub use printed::{UNNAMED, printed_in};
 pub use sections::{Section, each_log, has_logs};

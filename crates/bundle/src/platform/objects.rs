@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 /// The kinds that are read.
@@ -88,6 +89,26 @@ pub struct Pod {
     pub conditions: Vec<Condition>,
     /// Init containers come last.
     pub containers: Vec<Container>,
+    /// Present if it was read from text for people, in which an empty value is unknown.
+    pub printed: Option<Printed>,
+}
+
+/// What only the text of `kubectl` says of a pod. A redacted copy has it under the key `printed`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Printed {
+    pub form: Form,
+    /// Seconds for which it has existed at least.
+    pub age: Option<u64>,
+    /// Seconds since its last restart.
+    pub since_restart: Option<u64>,
+}
+
+/// The text that shows a pod, the least detailed first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Form {
+    Events,
+    Row,
+    Description,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -169,6 +190,10 @@ pub enum EventKind {
     SetupFailed,
     /// The cluster autoscaler or Karpenter provides a node for it.
     NodeRequested,
+    /// The scheduler found no node for it.
+    NotScheduled,
+    /// A probe failed.
+    Unhealthy,
 }
 
 impl Event {
@@ -186,6 +211,8 @@ impl Event {
             "FailedAttachVolume" | "FailedMount" | "FailedCreatePodSandBox" => {
                 Some(EventKind::SetupFailed)
             }
+            "FailedScheduling" => Some(EventKind::NotScheduled),
+            "Unhealthy" => Some(EventKind::Unhealthy),
             "TriggeredScaleUp" | "Nominated" => Some(EventKind::NodeRequested),
             _ => None,
         }

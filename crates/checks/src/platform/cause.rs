@@ -1,7 +1,7 @@
 //! A cause that Kubernetes objects show, in words and as details.
 
 use jiff::Timestamp;
-use nats_hindsight_model::platform::{Workload, digest_of};
+use nats_hindsight_model::platform::{UNNAMED, Workload, digest_of};
 use nats_hindsight_verdict::platform::{EndKey, Observed};
 use serde_json::{Value, json};
 use smol_str::SmolStr;
@@ -53,7 +53,7 @@ pub(super) fn remedy(step: impl Into<Phrase>, command: Command) -> Claim {
 
 /// `pod namespace/name`.
 pub(super) fn pod_named(before: &str, workload: &Workload, pod: &str) -> Phrase {
-    Phrase::from(before).text("pod ").name(&format!("{}/{pod}", workload.namespace))
+    Phrase::from(before).text("pod ").name(&workload.full_name_of(pod))
 }
 
 /// `Deployment namespace/name`.
@@ -96,8 +96,13 @@ impl<'a> Cause<'a> {
         what: &str,
     ) -> Observed {
         let (details, sure) = (self.details(), "the status of the objects shows it");
-        let claim = self
+        let mut claim = self
             .explaining(Claim::new(verb, what, ""), self.remedy.clone().saying(what).proven(sure));
+        // Where no server has the name of the pod, a shortened first sentence still has to name it.
+        if self.workload.is_printed() && self.pod != UNNAMED {
+            claim.circumstances_mut().reason =
+                Some(format!("{}: {}", self.pod, self.reason).into());
+        }
         Observed { kind, severity, claim, details, evidence: self.evidence }
     }
 
@@ -113,7 +118,7 @@ impl<'a> Cause<'a> {
     }
 
     pub(super) fn key(&self) -> EndKey {
-        (format!("{}/{}", self.workload.namespace, self.pod), self.time)
+        (self.workload.full_name_of(&self.pod), self.time)
     }
 
     /// The detail `platform`. A pod that was made after the end says nothing of the node or the image before it.

@@ -61,6 +61,16 @@ pub(super) fn of_run<'a>(workload: &'a Workload, pod: &Pod, run: &Run) -> Option
 fn killed_for_memory<'a>(workload: &'a Workload, pod: &Pod, container: &Container) -> Cause<'a> {
     let name = &pod.meta.name;
     let says = pod_named("", workload, name).text(" was OOMKilled");
+    if container.limit.is_empty() && pod.printed.is_some() {
+        let step = pod_named("check the memory limit of ", workload, name)
+            .text(", and set GOMEMLIMIT to about 80 % of it");
+        return Cause::new(
+            (workload, name),
+            "OOMKilled",
+            says,
+            remedy(step, on_pod("describe", workload, name)),
+        );
+    }
     if container.limit.is_empty() {
         let step = Phrase::from("check the memory of node ")
             .name(&pod.node)
@@ -157,9 +167,11 @@ fn events<'a>(workload: &'a Workload, pod: &str) -> impl Iterator<Item = &'a Eve
 fn of_event<'a>(workload: &'a Workload, event: &Event) -> Option<Cause<'a>> {
     let cause = if event.kind() == Some(EventKind::ProbeFailed) {
         let pod = workload.pod(&event.pod).or(workload.pods.first())?;
-        workload
-            .main(pod)
-            .filter(|main| event.container.is_empty() || main.name == event.container)?;
+        // A row of a table does not name its containers.
+        let main = Some(workload.main(pod)?.name.as_str()).filter(|name| !name.is_empty());
+        if !event.container.is_empty() && event.container != main.unwrap_or("nats") {
+            return None;
+        }
         let says = pod_named("", workload, &event.pod)
             .text(&format!(" was ended by its {} probe", event.word));
         let asked = if workload.services.is_empty() {

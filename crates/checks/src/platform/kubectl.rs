@@ -1,6 +1,6 @@
 //! Commands of `kubectl`, and evidence from objects.
 
-use nats_hindsight_model::platform::{Container, Kind, Meta, Pod, Workload, full_name};
+use nats_hindsight_model::platform::{Container, Kind, Meta, Pod, UNNAMED, Workload, full_name};
 use nats_hindsight_verdict::platform::KUBERNETES;
 use serde_json::Value;
 
@@ -8,16 +8,26 @@ use crate::report::Evidence;
 use crate::verdict::Command;
 
 pub(super) fn on_pod(verb: &str, workload: &Workload, pod: &str) -> Command {
-    Command::new("kubectl")
-        .word(verb)
-        .arg(&format!("pod/{pod}"))
-        .flag("--namespace", &workload.namespace)
+    let pod = if pod == UNNAMED { "POD" } else { pod };
+    in_namespace(Command::new("kubectl").word(verb).arg(&format!("pod/{pod}")), workload)
+}
+
+fn in_namespace(command: Command, workload: &Workload) -> Command {
+    if workload.namespace.is_empty() {
+        command
+    } else {
+        command.flag("--namespace", &workload.namespace)
+    }
 }
 
 /// The log of the process before the present one.
 pub(super) fn previous_log(workload: &Workload, pod: &Pod) -> Command {
     let command = on_pod("logs", workload, &pod.meta.name);
     let main = workload.main(pod);
+    if let Some(unnamed) = main.filter(|it| it.name.is_empty()) {
+        let has_previous = unnamed.restarts > 0 || pod.reason.is_empty();
+        return if has_previous { command.word("--previous") } else { command };
+    }
     // The log of a process that has ended and is not yet replaced is the current one.
     let is_previous = main.is_some_and(|it| {
         it.runs.iter().any(|run| run.field == "lastState")
@@ -31,11 +41,8 @@ pub(super) fn previous_log(workload: &Workload, pod: &Pod) -> Command {
 /// `verbs` such as `rollout status`.
 pub(super) fn on_workload(verbs: &str, workload: &Workload) -> Command {
     let object = format!("{}/{}", workload.kind.to_lowercase(), workload.name);
-    verbs
-        .split(' ')
-        .fold(Command::new("kubectl"), Command::word)
-        .arg(&object)
-        .flag("--namespace", &workload.namespace)
+    let command = verbs.split(' ').fold(Command::new("kubectl"), Command::word);
+    in_namespace(command.arg(&object), workload)
 }
 
 pub(super) fn on_node(node: &str) -> Command {

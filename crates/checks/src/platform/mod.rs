@@ -5,6 +5,7 @@
 //! | `ends` | how the processes of a pod ended |
 //! | `states` | what keeps a pod from running, and the images that run |
 //! | `waits` | pods that wait for a node, a volume or a sidecar |
+//! | `printed` | pods that the text of `kubectl` shows as failing, pending or not ready |
 //! | `rollouts` | why versions stay mixed |
 //! | `causes`, `explanation` | the cause of what NATS shows, and what that adds to a finding |
 //! | `cause`, `kubectl` | its words, details, evidence and commands |
@@ -18,6 +19,7 @@ mod platform_001_pod_not_running;
 mod platform_002_process_killed;
 mod platform_003_one_tag_two_images;
 mod platform_004_server_pod_at_risk;
+mod printed;
 mod rollouts;
 mod states;
 mod waits;

@@ -29,13 +29,18 @@ pub(super) static CHECK: Check = Check {
 static RECENT: Threshold =
     Threshold::seconds("recent", 86_400, "age of the last end up to which it is a warning");
 
-#[expect(clippy::unnecessary_wraps, reason = "it is a `PlatformRule`")]
 fn judge(workload: &Workload, beside: &Beside<'_>) -> Option<Vec<Observed>> {
     let mut all = ends::all(workload);
     all.retain(|end| ends::is_forced(end) && !is_planned(end) && !beside.told.contains(&end.key()));
     let (earlier, listed): (_, Vec<_>) =
         (all.len().saturating_sub(1), all.iter().rev().take(LISTED).map(Cause::details).collect());
-    let Some(last) = all.pop() else { return Some(Vec::new()) };
+    let Some(last) = all.pop() else {
+        // A table counts restarts, and does not say why they happened.
+        let mut containers = workload.pods.iter().flat_map(|pod| &pod.containers);
+        let is_unknown =
+            containers.any(|it| it.name.is_empty() && (it.restarts > 0 || !it.is_ready));
+        return if is_unknown { None } else { Some(Vec::new()) };
+    };
     let is_recent = last
         .time
         .is_none_or(|time| millis_between(time, beside.now) < beside.settings.millis(&RECENT));

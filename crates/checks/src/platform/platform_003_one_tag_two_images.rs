@@ -25,7 +25,7 @@ pub(super) static CHECK: Check = Check {
 
 fn judge(workload: &Workload, beside: &Beside<'_>) -> Option<Vec<Observed>> {
     let Some(Moved { cause, may_be_right }) = moved_tag(beside.joined, workload) else {
-        return Some(Vec::new());
+        return if workload.is_printed() { None } else { Some(Vec::new()) };
     };
     let mut found =
         cause.observed(("moved", Severity::Warning), Verb::RUN, "different images under one tag");

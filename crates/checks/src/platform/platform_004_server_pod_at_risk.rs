@@ -29,7 +29,6 @@ pub(super) static CHECK: Check = Check {
     page: include_str!("platform_004_server_pod_at_risk.md"),
 };
 
-#[expect(clippy::unnecessary_wraps, reason = "it is a `PlatformRule`")]
 fn judge(workload: &Workload, _: &Beside<'_>) -> Option<Vec<Observed>> {
     if workload.servers.is_empty() && !workload.services.is_empty() {
         return Some(Vec::new());
@@ -45,6 +44,9 @@ fn judge(workload: &Workload, _: &Beside<'_>) -> Option<Vec<Observed>> {
         ("max_memory_store", "more memory storage than its limit", of_memory(max_memory_store)),
         ("one_node", "a majority of its servers on one node", one_node(workload)),
     ];
+    if workload.is_printed() && found.iter().all(|(.., cause)| cause.is_none()) {
+        return None;
+    }
     Some(
         found
             .into_iter()

@@ -77,10 +77,10 @@ pub(super) fn stuck<'a>(workload: &'a Workload, pod: &Pod) -> Option<Cause<'a>> 
     let mut containers = pod.containers.iter().filter(|it| it.is_init).chain([main]);
     let waiting = containers.find(|it| STUCK.contains(&it.waiting.as_str()))?;
     let remedy = match waiting.waiting.as_str() {
-        CRASHING if !waiting.is_init => {
+        CRASHING if !waiting.is_init && pod.reason != "Init" => {
             remedy(named("read in the log of ").text(" why it ends"), previous_log(workload, pod))
         }
-        reason if reason.contains("Image") => {
+        reason if reason.contains("Image") && !waiting.image.is_empty() => {
             let step = Phrase::from("check that the image ")
                 .name(&waiting.image)
                 .text(" exists, and that the pod may pull it");
@@ -91,8 +91,16 @@ pub(super) fn stuck<'a>(workload: &'a Workload, pod: &Pod) -> Option<Cause<'a>> 
             on_pod("describe", workload, name),
         ),
     };
-    let says =
-        named("").text(" is in ").name(&waiting.waiting).text(" with image ").name(&waiting.image);
+    let is_init = pod.printed.is_some() && (waiting.is_init || pod.reason == "Init");
+    let mut says = named("")
+        .text(if is_init { " has an init container in " } else { " is in " })
+        .name(&waiting.waiting);
+    if !waiting.image.is_empty() {
+        says = says.text(" with image ").name(&waiting.image);
+    }
+    if pod.printed.is_some() {
+        says = says.text(&super::printed::history(waiting));
+    }
     let cited = cite(
         "reason",
         waiting.waiting.as_str(),
@@ -135,7 +143,9 @@ pub(super) fn node_lost<'a>(
 /// Pods that have neither ended nor been deleted.
 pub(super) fn live(workload: &Workload) -> impl Iterator<Item = &Pod> + Clone {
     workload.pods.iter().filter(|pod| {
-        pod.meta.deleted.is_none() && !["Failed", "Succeeded"].contains(&pod.phase.as_str())
+        pod.meta.deleted.is_none()
+            && pod.reason != "Terminating"
+            && !["Failed", "Succeeded"].contains(&pod.phase.as_str())
     })
 }
 

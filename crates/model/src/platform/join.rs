@@ -90,6 +90,12 @@ impl Platform {
     /// Joins the workloads of a system whose last epoch has this number.
     pub fn join(&self, seen: &Seen, last_epoch: usize) -> Joined {
         let mut chosen = self.of_servers(seen);
+        if chosen.is_empty() {
+            // Text rarely has the times that prove a join. Its pods are judged, but they explain no server.
+            let all = self.workloads.iter().enumerate();
+            let printed = all.filter(|(_, it)| it.is_printed() && it.has_servers());
+            chosen.extend(printed.map(|(at, workload)| (at, workload.clone())));
+        }
         let is_foreign = chosen.is_empty()
             && !seen.processes.is_empty()
             && self.workloads.iter().any(Workload::has_servers);

@@ -10,7 +10,12 @@ pub(super) const LATER: SignedDuration = SignedDuration::from_secs(10);
 
 /// `namespace/name`.
 pub fn full_name(meta: &Meta) -> String {
-    format!("{}/{}", meta.namespace, meta.name)
+    qualified(&meta.namespace, &meta.name)
+}
+
+/// The text of `kubectl` may not show the namespace.
+pub(super) fn qualified(namespace: &str, name: &str) -> String {
+    if namespace.is_empty() { name.to_owned() } else { format!("{namespace}/{name}") }
 }
 
 /// The number of a pod of a `StatefulSet`.
@@ -30,7 +35,9 @@ pub(super) fn server_container(pod: &Pod) -> Option<&Container> {
             && (container.name == "nats" || matches!(name, Some("nats" | "nats-server")))
     };
     let labelled = || {
-        pod.containers.first().filter(|_| pod.meta.component == "nats" && pod.containers.len() == 1)
+        pod.containers.first().filter(|_| {
+            pod.meta.component == "nats" && (pod.containers.len() == 1 || pod.printed.is_some())
+        })
     };
     pod.containers.iter().find(is_server).or_else(labelled)
 }

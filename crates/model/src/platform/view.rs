@@ -7,7 +7,7 @@ use nats_hindsight_bundle::platform::Objects;
 use smol_str::SmolStr;
 
 use super::join::{Seat, Served};
-use super::pods::{ordinal, server_container};
+use super::pods::{ordinal, qualified, server_container};
 use super::{Container, Controller, Event, Kind, Meta, Node, Pod};
 
 /// What the inputs show of Kubernetes.
@@ -64,10 +64,11 @@ fn owner(meta: &Meta, own: Kind) -> (SmolStr, SmolStr) {
 
 impl Platform {
     pub(crate) fn of(files: Vec<Objects>) -> Option<Self> {
-        let all = files.into_iter().reduce(|mut all, next| {
+        let mut all = files.into_iter().reduce(|mut all, next| {
             all.append(next);
             all
         })?;
+        super::printed::merge(&mut all);
         let mut workloads: BTreeMap<_, Workload> = BTreeMap::new();
         for object in distinct(all.controllers, |it| &it.meta) {
             let is_part = object.kind == Kind::ReplicaSet;
@@ -112,7 +113,17 @@ impl Platform {
 impl Workload {
     /// `namespace/name`.
     pub fn full_name(&self) -> String {
-        format!("{}/{}", self.namespace, self.name)
+        qualified(&self.namespace, &self.name)
+    }
+
+    /// `namespace/pod`.
+    pub fn full_name_of(&self, pod: &str) -> String {
+        qualified(&self.namespace, pod)
+    }
+
+    /// Whether only the text of `kubectl` shows its pods.
+    pub fn is_printed(&self) -> bool {
+        !self.pods.is_empty() && self.pods.iter().all(|pod| pod.printed.is_some())
     }
 
     pub fn is(&self, kind: Kind) -> bool {

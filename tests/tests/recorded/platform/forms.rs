@@ -122,13 +122,8 @@ fn a_broken_file_is_named_and_costs_only_itself() {
 }
 
 #[test]
-fn tables_and_descriptions_get_the_command_for_objects() {
-    let table = "NAME     READY   STATUS             RESTARTS      AGE\nnats-0   1/2     CrashLoopBackOff   5 (10s ago)   4m\n";
-    let described = "Name:             nats-0\nNamespace:        messaging\nLabels:           app=nats\nAnnotations:      <none>\nNode:             node-a/10.0.0.1\n\
-                     Start Time:       Sat, 26 Dec 2026 02:54:31 +0000\nStatus:           Running\nControlled By:  StatefulSet/nats\n\
-                     Containers:\n  nats:\n    Image:  nats:2.14.6\n    Restart Count:  5\n";
-    for text in [table, described] {
-        let ran = run(folder([("pods.txt", text)]), &["inspect", "."]);
-        has(&(ran.stdout + &ran.stderr), &["kubectl get pods,statefulsets,", "--output json"]);
-    }
+fn a_table_without_pods_gets_the_command_for_objects() {
+    let table = "NAME   READY   AGE\nnats   2/3     4m\n";
+    let ran = run(folder([("sets.txt", table)]), &["inspect", "."]);
+    has(&(ran.stdout + &ran.stderr), &["kubectl get pods,statefulsets,", "--output json"]);
 }

@@ -50,11 +50,21 @@ pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
 /// The objects in a small text, and the rest of that text.
 pub(super) fn in_text(file: &Candidate<'_>, bytes: &[u8]) -> io::Result<Option<(Found, String)>> {
     let (input, text) = (file.input, encoding::decode(bytes).text);
-    if !platform::may_hold_objects(text.as_bytes()) {
-        return Ok(None);
-    }
-    let Some((reading, rest)) = platform::in_text(&text, &input.name.as_str().into()) else {
-        return Ok(None);
+    let name = input.name.as_str().into();
+    let objects = if platform::may_hold_objects(text.as_bytes()) {
+        platform::in_text(&text, &name)
+    } else {
+        None
+    };
+    let printed = platform::printed_in(objects.as_ref().map_or(&*text, |(_, rest)| rest), &name);
+    let (reading, rest) = match (objects, printed) {
+        (Some((mut reading, _)), Some((printed, rest))) => {
+            reading.objects.append(printed.objects);
+            reading.failure = reading.failure.or(printed.failure);
+            (reading, rest)
+        }
+        (Some(only), None) | (None, Some(only)) => only,
+        (None, None) => return Ok(None),
     };
     let nested =
         if platform::has_logs(text.as_bytes()) { logs_in(file, input)? } else { Vec::new() };

@@ -110,7 +110,7 @@ fn outcome_of(other: Other) -> Outcome {
         ),
         Other::Kubernetes => (
             FileState::NotRead,
-            "output of `kubectl` in a form that is not read, such as a table or `describe`",
+            "output of `kubectl` that shows no pods, or in a form that is not read",
             platform::GET,
         ),
         Other::Configuration => (

@@ -185,6 +185,11 @@ pub fn log(bytes: &[u8]) {
 pub fn platform(bytes: &[u8]) {
     let read = || nats_hindsight_bundle::platform::read(&mut &*bytes, &"fuzz".into());
     assert_eq!(format!("{:?}", read()), format!("{:?}", read()));
+    let text = String::from_utf8_lossy(bytes);
+    if let Some((_, rest)) = nats_hindsight_bundle::platform::printed_in(&text, &"fuzz".into()) {
+        let mut lines = rest.lines().zip(text.lines());
+        assert!(!text.contains('\n') || lines.all(|(kept, line)| kept.is_empty() || kept == line));
+    }
     file(bytes);
 }
 

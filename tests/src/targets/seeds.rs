@@ -53,6 +53,11 @@ pub fn logs() -> Vec<Vec<u8>> {
         });
         all.push((first.to_owned() + &wrapped.collect::<String>()).into_bytes());
     }
+    let message = "JetStream cluster no metadata leader";
+    all.extend(
+        LOGGERS
+            .map(|form| form.replace("QUOTED", "\"LINE\"").replace("LINE", message).into_bytes()),
+    );
     all
 }
 
@@ -68,8 +73,28 @@ pub fn objects() -> Vec<Vec<u8>> {
         let dump = format!("{list}\n==== START {section}\n{log}\n==== END {section}\n");
         [list.to_string(), serde_saphyr::to_string(&list).unwrap_or_default(), dump]
     });
-    forms.map(String::into_bytes).collect()
+    forms.chain(KUBECTL.map(str::to_owned)).map(String::into_bytes).collect()
 }
+
+/// A table, a description and events, composed in the format of `kubectl`.
+pub const KUBECTL: [&str; 3] = [
+    include_str!("kubectl/get-pods.txt"),
+    include_str!("kubectl/describe-pod.txt"),
+    include_str!("kubectl/get-events.txt"),
+];
+
+/// An error at noon on 1 June 2026, in the formats of logrus, slog, zap and zerolog.
+pub const LOGGERS: [&str; 9] = [
+    r#"time="2026-06-01T12:00:00Z" level=error msg=QUOTED part=bus"#,
+    "ERRO[2026-06-01T12:00:00Z] LINE     part=bus",
+    "app-1  | time=2026-06-01T12:00:00.000Z level=ERROR msg=QUOTED",
+    r#"2026/06/01 12:00:00 ERROR LINE part="the bus""#,
+    r#"{"time":"2026-06-01T12:00:00Z","level":"ERROR","msg":QUOTED}"#,
+    r#"{"level":"error","ts":1780315200.0,"caller":"bus/log.go:31","msg":QUOTED}"#,
+    "2026-06-01T12:00:00.000Z\terror\tbus\tbus/log.go:31\tLINE\t{\"part\": \"bus\"}",
+    r#"{"level":"error","time":1780315200,"message":QUOTED}"#,
+    "12:00PM ERR bus/log.go:31 > LINE part=bus",
+];
 
 /// What stands before the first line, and the form of each.
 const WRAPPERS: [(&str, &str); 8] = [

@@ -2,6 +2,7 @@
 
 mod clocks;
 mod damaged;
+mod embedded;
 mod harmless;
 mod lines;
 mod outputs;

@@ -4,6 +4,7 @@ mod checks;
 mod forms;
 mod joins;
 mod outputs;
+mod printed;
 mod servers;
 mod services;
 mod ticket;

@@ -37,7 +37,7 @@ pub(super) fn headline(
     Headline {
         says: match lead {
             Some(lead) if report.lacks_nats() => {
-                joined(caveat.clone(), &lead.sentence().capitalized().text("."))
+                joined(lead.sentence().capitalized().text("."), &caveat)
             }
             Some(lead) if is_urgent => {
                 with_lead(events, lead, &unconfirmed_outage(report, lead), of_input, false)

@@ -18,8 +18,7 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
     let end = report.end();
     let serious = events.iter().take_while(|event| event.severity > Severity::Info).count();
     let (serious, mild) = events.split_at(serious);
-    let mut all: Vec<Step> =
-        caveat.first_step().filter(|_| report.lacks_nats()).into_iter().collect();
+    let mut all: Vec<Step> = Vec::new();
     if let Some(change) = leading_change(events).filter(|it| !it.planned) {
         all.push(Step { says: change.step.clone(), run: change.command.clone(), finding: None });
     }
@@ -43,7 +42,7 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
         all.push(confirm(one, !all.is_empty()));
     }
     let is_told = events.iter().flat_map(Told::findings).any(|finding| caveat.names(finding));
-    if !is_urgent && !is_told {
+    if report.lacks_nats() || (!is_urgent && !is_told) {
         all.extend(caveat.first_step());
     }
     if all.is_empty() {

@@ -106,7 +106,7 @@ fn console(mut text: &str, mut has_time: bool) -> Option<Logged<'_>> {
     } else if !has_time {
         return None;
     }
-    let message = without_fields(without_source(without_source(rest)).trim_ascii_start());
+    let message = without_source(without_source(without_fields(rest))).trim_ascii_start();
     Some(Logged { stamp: time, level, message: message.into() })
 }
 

@@ -24,6 +24,8 @@ use nats_hindsight_snapshot::Endpoint;
 use nats_hindsight_snapshot::format::writer::frame_bytes;
 use nats_hindsight_snapshot::format::{Limits, Line, Reply, Scratch, read_frame};
 use nats_hindsight_snapshot::lines::{EpochLine, FrameLine, ReplyLine};
+use nats_hindsight_verdict::platform::Beside;
+use nats_hindsight_verdict::settings::CheckSettings;
 
 use crate::recording::open_folder;
 
@@ -239,6 +241,28 @@ fn open(bytes: &[u8]) -> Intake {
     opened.unwrap_or_else(|error| panic!("{error}"))
 }
 
+/// Returns whether the input has pods from the text of `kubectl`. A rule may rightly find these `unknown`, so the rules
+/// run here once more, where nothing catches a panic.
+fn judge_printed_pods(intake: &Intake) -> bool {
+    let Some(view) = intake.platform() else { return false };
+    let (joined, options) = (view.alone(0), Options::default());
+    let told = std::collections::BTreeSet::new();
+    for check in nats_hindsight_checks::platform::CHECKS {
+        let Some(rule) = check.platform_rule() else { continue };
+        let settings = CheckSettings::new(check, &options.settings);
+        let beside = Beside {
+            joined: &joined,
+            told: &told,
+            now: joined.newest.unwrap_or_default(),
+            settings,
+        };
+        for workload in &joined.workloads {
+            rule(workload, &beside);
+        }
+    }
+    joined.workloads.iter().flat_map(|it| &it.pods).any(|pod| pod.printed.is_some())
+}
+
 /// The report and the survey of a recording.
 fn report(intake: &Intake, threads: usize) -> String {
     let options = Options { threads: Some(threads), ..Options::default() };
@@ -247,8 +271,11 @@ fn report(intake: &Intake, threads: usize) -> String {
         log.iter().filter(|row| row.reason == Some("check_failed")).collect();
     assert!(failed.is_empty(), "{failed:#?}");
     // A rule on logs gives no verdicts. If it fails, its check has an unknown that no epoch accounts for.
-    let mut of_logs = report.systems.iter().filter(|system| system.has_only_logs());
-    assert!(of_logs.all(|system| system.checks.iter().all(|totals| totals.unknown == 0)));
+    let of_logs = report.systems.iter().filter(|system| system.has_only_logs());
+    let has_printed_pods = judge_printed_pods(intake);
+    for totals in of_logs.flat_map(|system| &system.checks) {
+        assert!(totals.unknown == 0 || (has_printed_pods && totals.code.starts_with("PLATFORM")));
+    }
     let mut all = json::render(&report);
     let _ = write!(all, "{}{log:?}", text::render(&report, false));
     all

@@ -1,6 +1,8 @@
 //! What is known about the releases of nats-server: support, security advisories, defects and downgrades.
 //! `releases.toml` has the built-in data, and explains its format.
 
+mod signature;
+
 use std::fmt;
 use std::sync::LazyLock;
 
@@ -8,8 +10,12 @@ use jiff::civil::Date;
 use nats_hindsight_model::version;
 use serde::Deserialize;
 
+#[doc(hidden)]
+pub use signature::Signature;
+
 /// The text of the built-in data.
-pub const BUILT_IN: &str = include_str!("releases.toml");
+pub const BUILT_IN: &str =
+    concat!(include_str!("releases.toml"), "\n", include_str!("releases/signatures.toml"));
 
 /// Most entries of each list. Every one is compared with every server in every epoch.
 const MAX_ENTRIES: usize = 1000;
@@ -70,6 +76,8 @@ pub struct Releases {
     /// The known defects of all lines.
     #[serde(default, rename = "defect")]
     pub defects: Vec<Defect>,
+    #[serde(default, rename = "signature")]
+    signatures: Vec<Signature>,
 }
 
 /// The releases with one minor number.
@@ -223,13 +231,20 @@ impl Releases {
         {
             return Err(format!("advisory {} needs `fixed` or `fixed_in_go`", one.note));
         }
-        match [data.lines.len(), data.advisories.len(), data.defects.len()] {
+        data.signatures.iter().try_for_each(Signature::validate)?;
+        match [data.lines.len(), data.advisories.len(), data.defects.len(), data.signatures.len()] {
             [0, ..] => Err("it needs at least one `[[line]]`".to_owned()),
             counts if counts.iter().any(|count| *count > MAX_ENTRIES) => {
                 Err(format!("a list has more than {MAX_ENTRIES} entries"))
             }
             _ => Ok(data),
         }
+    }
+
+    /// How known defects show in logs.
+    #[doc(hidden)]
+    pub fn signatures(&self) -> &[Signature] {
+        &self.signatures
     }
 
     /// The line of a release.

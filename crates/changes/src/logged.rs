@@ -73,7 +73,7 @@ fn says(server: &Server, burst: &Burst) -> Option<Sentence> {
         (Kind::Leader, _) => {
             name.text(" became the leader of consumer ").consumer(&about.stream, &about.consumer)
         }
-        (Kind::Shutdown | Kind::MetaLeader, _) | (_, "frame") => return None,
+        (Kind::Shutdown | Kind::MetaLeader, _) => return None,
         _ => name.text(" ended: ").name(&burst.first.text),
     })
 }

@@ -15,11 +15,10 @@ use jiff::tz::Offset;
 use nats_hindsight_bundle::log::{Level, Line, Origin, Stamp};
 use nats_hindsight_files::NewFolder;
 use nats_hindsight_model::intake::ENTRY_SEPARATOR;
-use nats_hindsight_model::logs::{Copier, OnLine, pieces};
+use nats_hindsight_model::logs::{Copier, OnLine, pieces, redacted_stack_line};
 use nats_hindsight_model::rows::Holds;
 use smol_str::SmolStr;
 
-use crate::messages::code_location;
 use crate::names::is_number;
 use crate::naming::Naming;
 use crate::redactor::count;
@@ -146,14 +145,12 @@ impl Drop for LogCopy<'_> {
     }
 }
 
-/// A line of a stack in the server's own code, without its arguments.
+/// A line of a stack, without its arguments and private paths.
 fn frame(line: &Line<'_>) -> Option<String> {
     if line.level.is_some() {
         return None;
     }
-    let text = str::from_utf8(line.message).ok()?.trim_ascii();
-    let location = code_location(text)?;
-    Some([location, if text[location.len()..].starts_with('(') { "(...)" } else { "" }].concat())
+    redacted_stack_line(str::from_utf8(line.message).ok()?)
 }
 
 fn formatted(time: i64, format: &str) -> String {

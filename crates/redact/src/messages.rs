@@ -9,17 +9,6 @@ use crate::redactor::Redactor;
 use crate::texts::HIDDEN;
 use crate::words::is_fixed;
 
-/// How a line of a stack begins that is about the server's own code.
-pub(crate) const SERVER_PACKAGE: &str = "github.com/nats-io/nats-server/v2/server";
-
-/// The function or the source line that a frame of the server begins with. Its arguments are raw memory.
-pub(crate) fn code_location(frame: &str) -> Option<&str> {
-    frame.strip_prefix(SERVER_PACKAGE)?;
-    let (location, _) = frame.rsplit_once('(').or(frame.split_once(' ')).unwrap_or((frame, ""));
-    let is_code = |c: char| c.is_ascii_alphanumeric() || "_./*():[]-".contains(c);
-    location.chars().all(is_code).then_some(location)
-}
-
 impl Redactor {
     pub(crate) fn message(&self, text: &str) -> String {
         let mut out = String::new();

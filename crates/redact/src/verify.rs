@@ -8,13 +8,13 @@ use std::path::Path;
 
 use aho_corasick::{AhoCorasick, AhoCorasickKind};
 use foldhash::fast::RandomState;
+use nats_hindsight_model::logs::redacted_stack_line;
 use nats_hindsight_model::rows::Holds;
 use nats_hindsight_snapshot::json::Cursor;
 use smol_str::SmolStr;
 
 use crate::addresses;
 use crate::bodies::is_time;
-use crate::messages::{SERVER_PACKAGE, code_location};
 use crate::names::{is_in_word, is_number, words_of};
 use crate::numbers::{DIGITS, is_count, is_measure};
 use crate::redactor::{KINDS, Redactor};
@@ -163,7 +163,7 @@ impl<'a> Originals<'a> {
         };
         // Nearly every line passes as it is.
         search(line)?;
-        let original = search(&without_measures(&without_code(line)))?;
+        let original = search(&without_measures(without_code(line)))?;
         Some(Hit { original, place: format!("the line `{line}`") })
     }
 }
@@ -171,10 +171,12 @@ impl<'a> Originals<'a> {
 /// Returns the original that a value has.
 type Check<'a> = dyn FnMut(&str) -> Option<String> + 'a;
 
-/// A line without the function of the server that it names.
-fn without_code(line: &str) -> String {
-    let location = line.find(SERVER_PACKAGE).and_then(|at| code_location(&line[at..]));
-    location.map_or_else(|| line.to_owned(), |location| line.replacen(location, "", 1))
+/// A line without the part of a stack that it ends with, which has only words of Go and of the server's code.
+fn without_code(line: &str) -> &str {
+    let mut starts = [0].into_iter().chain(line.match_indices(' ').map(|(at, _)| at + 1));
+    let is_code =
+        |at: &usize| redacted_stack_line(&line[*at..]).is_some_and(|it| it == line[*at..]);
+    &line[..starts.find(is_code).unwrap_or(line.len())]
 }
 
 /// A text without its sizes, its sequences and the id of its connection.

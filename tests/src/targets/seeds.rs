@@ -58,6 +58,7 @@ pub fn logs() -> Vec<Vec<u8>> {
         LOGGERS
             .map(|form| form.replace("QUOTED", "\"LINE\"").replace("LINE", message).into_bytes()),
     );
+    all.extend(STACKS.map(|it| it.replace('$', "github.com/nats-io/nats-server/v2").into_bytes()));
     all
 }
 
@@ -172,3 +173,11 @@ fn gather(folder: &Path, into: &mut BTreeSet<Vec<u8>>) {
         }
     }
 }
+
+/// Composed stacks of each form. `$` stands for the module of the server.
+const STACKS: [&str; 4] = [
+    "NATS 2.10.3\npanic: close of closed channel\n\ngoroutine 5 [running]:\n$/server.(*fileStore).Stop(0x1)\n",
+    "goroutine 5 [semacquire, 9 minutes]:\nsync.(*Mutex).Lock(...)\n$/server.(*raft).Peers(0x1)\n\t$@v2.11.1/server/raft.go:7 +0x1\n",
+    "goroutine profile: total 4\n4 @ 0x1 0x2\n#\t0x2\t$/server.(*client).readLoop+0x2\t$/server/client.go:7\n",
+    "WARNING: DATA RACE\nRead at 0x1 by goroutine 8:\n  $/server/avl.(*SequenceSet).Exists()\n",
+];

@@ -46,7 +46,8 @@ pub struct Line<'a> {
 }
 
 impl<'a> Line<'a> {
-    pub(super) fn new(number: u64, origin: Origin, message: &'a [u8]) -> Self {
+    #[doc(hidden)]
+    pub fn new(number: u64, origin: Origin, message: &'a [u8]) -> Self {
         let (stamp, pid, time, level) = (None, None, None, None);
         Self { number, origin, label: "", within: [""; 2], stamp, pid, time, level, message }
     }

@@ -14,6 +14,7 @@ use super::kit::{
 use super::peers::Peers;
 use super::restarts::find_cause;
 use crate::internal::Relation;
+use crate::releases::Releases;
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Episode, Hearing, Phrase, Quote, Verb};
 
@@ -44,21 +45,22 @@ struct Absence<'a> {
 type Ends<'a> = BTreeMap<&'a str, Vec<End<'a>>>;
 
 pub(crate) fn lost(scene: &Scene, out: &mut Hearing<'_>) {
-    for episode in episodes(scene) {
+    for episode in episodes(scene, out.settings.releases()) {
         out.tell(episode);
     }
 }
 
 /// The servers of a scene that were lost at some time. The engine finds out which of them were at a given one.
 pub(super) fn lost_servers(scene: &Scene) -> Vec<Subject> {
-    let all = episodes(scene).into_iter().map(|episode| episode.subject);
+    // The release data only changes what is said of a server.
+    let all = episodes(scene, Releases::built_in()).into_iter().map(|episode| episode.subject);
     all.collect::<BTreeSet<_>>().into_iter().take(CAUSES).collect()
 }
 
-fn episodes(scene: &Scene) -> Vec<Episode> {
+fn episodes(scene: &Scene, data: &Releases) -> Vec<Episode> {
     let peers = Peers::of(scene);
     let ends: Ends<'_> =
-        scene.servers.iter().map(|it| (it.name.as_str(), ends::of(it, &peers))).collect();
+        scene.servers.iter().map(|it| (it.name.as_str(), ends::of(it, &peers, data))).collect();
     let mut all = unreachable(scene, &peers);
     all.extend(stale(scene, &peers));
     all.iter_mut().filter(|it| !it.is_named).for_each(|it| it.name_by_time(&ends));
@@ -249,7 +251,7 @@ impl<'a> Absence<'a> {
             .if_enough(self.is_long)
             .explaining(end.is_some_and(|end| end.how != How::NotKnown));
         episode.is_vague = !self.is_named;
-        Some(end.into_iter().fold(episode, |episode, end| episode.detail("ended", end.how.word())))
+        Some(end.into_iter().fold(episode, |episode, end| end.add_details(episode)))
     }
 
     /// The kernel of a hung server accepts routes for it. It is back when it closes the old ones itself.
@@ -261,6 +263,18 @@ impl<'a> Absence<'a> {
     }
 
     fn claim(&self, end: Option<&End<'_>>, witnesses: &[&str], is_running: bool) -> Claim {
+        if let Some(crash) = end.and_then(|end| end.crash.as_ref()) {
+            let claim = Claim::new(
+                Verb::BE,
+                Phrase::from("down ").sentence(&crash.in_words()),
+                crash.step(),
+            )
+            .together("down")
+            .then(Phrase::from("bring ").subject().text(" back online"))
+            .detail(Phrase::default().sentence(&crash.error()))
+            .afterwards(crash.step());
+            return crash.lookup.qualify(claim);
+        }
         let down = |detail: Phrase, step: Phrase| {
             Claim::new(Verb::BE, "down", Phrase::from("bring ").subject().text(" back online"))
                 .then(step.clone())

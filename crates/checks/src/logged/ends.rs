@@ -2,10 +2,12 @@
 
 use nats_hindsight_model::logs::{Burst, Kind, SECOND, Server};
 
+use super::crashes::Crash;
 use super::kit::first;
 use super::peers::Peers;
+use crate::releases::Releases;
 use crate::report::Sentence;
-use crate::verdict::Quote;
+use crate::verdict::{Episode, Quote};
 
 /// How a process ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,6 +48,7 @@ pub(super) struct End<'a> {
     pub(super) last_line: i64,
     /// What a crash dump or a supervisor says, and the burst with that.
     pub(super) cause: Option<(Sentence, &'a Burst)>,
+    pub(super) crash: Option<Crash<'a>>,
     pub(super) quotes: Vec<Quote>,
     /// The start of the next process.
     pub(super) next: Option<&'a Burst>,
@@ -57,15 +60,21 @@ pub(super) fn refusal(server: &Server, run: usize) -> Option<&Burst> {
 }
 
 /// The ends of all processes of a server that ran.
-pub(super) fn of<'a>(server: &'a Server, peers: &Peers<'_>) -> Vec<End<'a>> {
+pub(super) fn of<'a>(server: &'a Server, peers: &Peers<'_>, data: &'a Releases) -> Vec<End<'a>> {
     let ran: Vec<usize> =
         (0..server.runs.len()).filter(|run| refusal(server, *run).is_none()).collect();
     let next = |at: usize| ran.get(at + 1).and_then(|run| server.of_run(Kind::Start, *run).next());
-    ran.iter().enumerate().map(|(at, run)| End::of(server, *run, next(at), peers)).collect()
+    ran.iter().enumerate().map(|(at, run)| End::of(server, *run, next(at), peers, data)).collect()
 }
 
 impl<'a> End<'a> {
-    fn of(server: &'a Server, run: usize, next: Option<&'a Burst>, peers: &Peers<'_>) -> Self {
+    fn of(
+        server: &'a Server,
+        run: usize,
+        next: Option<&'a Burst>,
+        peers: &Peers<'_>,
+        data: &'a Releases,
+    ) -> Self {
         let (last_line, own) = (server.runs[run].to, |kind| server.of_run(kind, run));
         let is_stop = |it: &&Burst| ["terminated", "interrupt"].contains(&it.class.as_str());
         let is_exit = |it: &&Burst| {
@@ -88,20 +97,22 @@ impl<'a> End<'a> {
             time: None,
             last_line,
             cause: None,
+            crash: None,
             quotes: Vec::new(),
             next,
         };
         // Servers exit with 1 after SIGTERM, so a supervisor proves nothing against a farewell.
         end.cause =
             dump(server, run).or_else(|| supervised(server, run).filter(|_| farewell.is_none()));
-        if let Some((_, burst)) = &end.cause {
+        if let Some((words, burst)) = &mut end.cause {
             end.how = How::Crashed;
             end.time = (burst.kind == Kind::Supervisor).then_some(burst.first.time);
             end.quotes.push(first(burst.kind.entry().name, server, burst));
-            let frame = own(Kind::CrashDump)
-                .find(|it| it.class == "frame")
-                .filter(|_| !burst.class.starts_with("SIG"));
-            end.quotes.extend(frame.map(|frame| first("first frame in the server", server, frame)));
+            end.crash = Crash::of(server, burst, data);
+            if let Some(crash) = &end.crash {
+                *words = crash.error();
+                end.quotes.push(crash.quote(server, burst.first.time));
+            }
         } else if let Some((how, burst)) = farewell {
             (end.how, end.time) = (how, Some(last_line));
             end.quotes.push(first("shutdown", server, burst));
@@ -121,6 +132,14 @@ impl<'a> End<'a> {
         end
     }
 
+    pub(super) fn add_details(&self, episode: Episode) -> Episode {
+        let episode = episode.detail("ended", self.how.word());
+        match &self.crash {
+            Some(crash) => crash.add_details(episode),
+            None => episode,
+        }
+    }
+
     /// The time to report: that of the end, or else the next time that is known.
     pub(super) fn when(&self) -> i64 {
         self.time.or(self.next.map(|next| next.first.time)).unwrap_or(self.last_line)
@@ -128,7 +147,7 @@ impl<'a> End<'a> {
 }
 
 fn dump(server: &Server, run: usize) -> Option<(Sentence, &Burst)> {
-    let burst = server.of_run(Kind::CrashDump, run).find(|burst| burst.class != "frame")?;
+    let burst = server.of_run(Kind::CrashDump, run).next()?;
     let words = match burst.names.values().first() {
         Some(text) => Sentence::from(format!("{}: ", burst.class)).name(text),
         None => format!("ended by {}", burst.class).into(),

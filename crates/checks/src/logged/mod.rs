@@ -3,6 +3,7 @@
 //! | module | has the rules on |
 //! |---|---|
 //! | `restarts`, `startup`, `versions`, `changes` | restarts and loops, starts that fail or are slow, versions and reloads |
+//! | `stacks`, `crashes`, `defects`, `releases` | goroutine dumps, and what the release data knows of a crash, a message or a version |
 //! | `absences` | servers that their peers miss |
 //! | `quorum`, `meta` | Raft groups without a leader |
 //! | `links` | routes, gateways and leaf nodes |
@@ -15,6 +16,8 @@
 pub(crate) mod absences;
 pub(crate) mod changes;
 pub(crate) mod clients;
+mod crashes;
+mod defects;
 mod ends;
 pub(crate) mod health;
 pub(crate) mod kit;
@@ -22,7 +25,9 @@ pub(crate) mod links;
 pub(crate) mod meta;
 mod peers;
 pub(crate) mod quorum;
+pub(crate) mod releases;
 pub(crate) mod restarts;
+pub(crate) mod stacks;
 pub(crate) mod stalls;
 pub(crate) mod startup;
 pub(crate) mod storage;

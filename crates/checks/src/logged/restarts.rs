@@ -2,6 +2,7 @@
 
 use nats_hindsight_model::logs::{Burst, Clock, Scene, Server};
 
+use super::crashes::Shortage;
 use super::ends::{self, End, How};
 use super::kit::{duration, first, place, seat};
 use super::peers::Peers;
@@ -12,6 +13,8 @@ use crate::verdict::{Claim, Episode, Hearing, Phrase, Verb};
 /// Restarts within the threshold that make a loop.
 const IN_A_LOOP: usize = 3;
 
+const AFTER_A_CRASH: &str = "after a crash";
+
 /// The end of a process, and the start of the next.
 type Restart<'a> = (&'a End<'a>, &'a Burst);
 
@@ -19,7 +22,7 @@ pub(crate) fn restarted(scene: &Scene, out: &mut Hearing<'_>) {
     let (peers, window) = (Peers::of(scene), out.micros(&LOOP));
     for server in &scene.servers {
         out.watched(seat(server), server);
-        let ends = ends::of(server, &peers);
+        let ends = ends::of(server, &peers, out.settings.releases());
         let restarts = ends.iter().filter_map(|end| Some((end, end.next?)));
         let restarts: Vec<Restart<'_>> =
             restarts.filter(|restart| !is_upgrade(server, *restart)).collect();
@@ -49,10 +52,14 @@ fn is_upgrade(server: &Server, (end, start): Restart<'_>) -> bool {
 
 /// What to do first about a process that nobody shut down.
 pub(super) fn find_cause(end: &End<'_>) -> Phrase {
+    if let Some(crash) = &end.crash {
+        return crash.step();
+    }
+    if let Some(shortage) = end.cause.as_ref().and_then(|(_, it)| Shortage::of(&it.first.text)) {
+        return shortage.step();
+    }
     match &end.cause {
-        Some((_, burst)) if burst.class == "oom" => Phrase::from("compare the memory limit of ")
-            .subject()
-            .text(" with its GOMEMLIMIT and its usage"),
+        Some((_, burst)) if burst.class == "oom" => Shortage::Memory.step(),
         Some((_, burst)) if burst.class.starts_with("SIG") => {
             let sender = format!(", and find out what sent {} to ", burst.class);
             Phrase::from("read the stacks at ").name(&place(burst)).text(&sender).subject()
@@ -75,7 +82,16 @@ fn claim(verb: Verb, what: &str, (end, start): Restart<'_>) -> Claim {
     } else {
         find_cause(end)
     };
-    let claim = Claim::new(verb, what, step.clone()).at_that_time();
+    let claim = Claim::new(verb, what, step.clone());
+    let claim = match &end.crash {
+        Some(crash) => {
+            let start = if what == AFTER_A_CRASH { String::new() } else { format!("{what} ") };
+            crash.lookup.qualify(
+                claim.saying(Phrase::from(start).sentence(&crash.in_words())).together(what),
+            )
+        }
+        None => claim.at_that_time(),
+    };
     match end.how {
         How::WithoutNotice => {
             claim.concluded(format!("the log has no shutdown before the start at {}", place(start)))
@@ -92,7 +108,7 @@ fn once(server: &Server, (end, start): Restart<'_>) -> Episode {
     let [before, after] = [end.run, start.run].map(|run| &server.runs[run].banner.digest);
     let (grade, what, detail) = match (end.how, &end.cause) {
         (_, Some((cause, _))) => {
-            (("crashed", Severity::Warning), "after a crash", Phrase::default().sentence(cause))
+            (("crashed", Severity::Warning), AFTER_A_CRASH, Phrase::default().sentence(cause))
         }
         (How::WithoutNotice, _) => (
             ("without_notice", Severity::Warning),
@@ -111,10 +127,9 @@ fn once(server: &Server, (end, start): Restart<'_>) -> Episode {
     };
     let claim =
         claim(Verb::event("restarted"), what, (end, start)).detail(detail).same_as("HINT_001");
-    Episode::new(seat(server), grade, claim, end.when())
+    end.add_details(Episode::new(seat(server), grade, claim, end.when()))
         .lasting(start.first.time, Some(start.first.time))
         .quoting(end.quotes.iter().cloned().chain([first("start", server, start)]))
-        .detail("ended", end.how.word())
         .explaining(end.how != How::NotKnown)
 }
 
@@ -136,7 +151,7 @@ fn in_a_loop(server: &Server, all: &[Restart<'_>], window: i64) -> Episode {
     let quotes = all
         .iter()
         .flat_map(|(end, start)| end.quotes.iter().cloned().chain([first("start", server, start)]));
-    Episode::new(
+    let episode = Episode::new(
         seat(server),
         ("loop", Severity::Critical),
         claim(Verb::BE, "in a restart loop", worst).detail(detail),
@@ -145,6 +160,6 @@ fn in_a_loop(server: &Server, all: &[Restart<'_>], window: i64) -> Episode {
     .lasting(server.to, (server.to > last + window).then_some(last))
     .quoting(quotes)
     .detail("restarts", all.len())
-    .detail("ended", worst.0.how.word())
-    .explaining(true)
+    .explaining(true);
+    worst.0.add_details(episode)
 }

@@ -10,6 +10,7 @@ use super::running::{by_release, ended, if_known, upgrade_target, with_versions}
 use crate::check::Check;
 use crate::internal::{Role, Trouble};
 use crate::kit::{Bad, ClusterCheck, Judged, ON_CLUSTERS, Seen, scan_clusters};
+use crate::logged;
 use crate::releases::{Advisory, Exposure, Release, Releases};
 use crate::report::Severity;
 use crate::verdict::{Claim, Judging, Phrase, Verb};
@@ -22,7 +23,10 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Security",
 
-    scan: scan_clusters::<ReleaseAdvisories>().finds(Trouble::Release).role(Role::Advisory),
+    scan: scan_clusters::<ReleaseAdvisories>()
+        .and_logs(logged::releases::advisories)
+        .finds(Trouble::Release)
+        .role(Role::Advisory),
     page: include_str!("hint_029_release_advisories.md"),
     ..ON_CLUSTERS
 };

@@ -1,5 +1,6 @@
 //! `HINT_030`: servers run a release line that no longer gets fixes.
 
+use jiff::civil::Date;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 
@@ -7,6 +8,8 @@ use super::running::{by_release, ended, finding, if_known, today};
 use crate::check::Check;
 use crate::internal::{Role, Trouble};
 use crate::kit::{ClusterCheck, Judged, ON_CLUSTERS, Seen, scan_clusters};
+use crate::logged;
+use crate::releases::{Release, Releases};
 use crate::report::Severity;
 use crate::verdict::{Claim, Judging, Phrase, Verb};
 
@@ -17,7 +20,10 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
 
-    scan: scan_clusters::<ReleaseOutOfSupport>().finds(Trouble::Release).role(Role::Advice),
+    scan: scan_clusters::<ReleaseOutOfSupport>()
+        .and_logs(logged::releases::out_of_support)
+        .finds(Trouble::Release)
+        .role(Role::Advice),
     page: include_str!("hint_030_release_out_of_support.md"),
     ..ON_CLUSTERS
 };
@@ -36,22 +42,30 @@ impl ClusterCheck for ReleaseOutOfSupport {
         else {
             return if_known(&running, at);
         };
-        let supported = data
-            .lines_after(release)
-            .filter(|line| line.since <= today(at))
-            .last()
-            .map(|line| line.latest.line());
-        let (major, minor) = supported.unwrap_or_default();
-        let step =
-            Phrase::from("plan the upgrade of ").subject().text(&format!(" to {major}.{minor}"));
-        let claim = Claim::new(
-            Verb::RUN,
-            Phrase::default().name(&release.to_string()).text(", which is out of support"),
-            step,
-        )
-        .together("a release that is out of support")
-        .detail(format!("no fixes since {end}"))
-        .same_as("HINT_029");
+        let claim = out_of_support_claim(release, end, today(at), data);
         finding(Severity::Info, claim, servers, at).detail("support_ended", end.to_string()).into()
     }
+}
+
+pub(crate) fn out_of_support_claim(
+    release: Release,
+    end: Date,
+    today: Date,
+    data: &Releases,
+) -> Claim {
+    let supported = data
+        .lines_after(release)
+        .filter(|line| line.since <= today)
+        .last()
+        .map(|line| line.latest.line());
+    let (major, minor) = supported.unwrap_or_default();
+    let step = Phrase::from("plan the upgrade of ").subject().text(&format!(" to {major}.{minor}"));
+    Claim::new(
+        Verb::RUN,
+        Phrase::default().name(&release.to_string()).text(", which is out of support"),
+        step,
+    )
+    .together("a release that is out of support")
+    .detail(format!("no fixes since {end}"))
+    .same_as("HINT_029")
 }

@@ -14,6 +14,7 @@ use super::running::{by_release, finding, if_known, upgrade_target};
 use crate::check::Check;
 use crate::internal::{Role, Trouble};
 use crate::kit::{ClusterCheck, Hidden, Judged, ON_CLUSTERS, Seen, scan_clusters};
+use crate::logged;
 use crate::releases::{Defect, Usage};
 use crate::report::Severity;
 use crate::verdict::{Claim, Judging, Phrase, Verb};
@@ -26,7 +27,10 @@ pub(super) static CHECK: Check = Check {
     category: "Consistency",
     enriching: &[Endpoint::STATSZ, Endpoint::ROUTEZ, Endpoint::EVENTS, Endpoint::JSZ],
 
-    scan: scan_clusters::<ReleaseKnownDefect>().finds(Trouble::Release).role(Role::Risk),
+    scan: scan_clusters::<ReleaseKnownDefect>()
+        .and_logs(logged::releases::known_defects)
+        .finds(Trouble::Release)
+        .role(Role::Risk),
     page: include_str!("hint_031_release_known_defect.md"),
     ..ON_CLUSTERS
 };

@@ -10,7 +10,8 @@ use crate::check::Check;
 use crate::internal::Trouble;
 use crate::jetstream::needed_level;
 use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
-use crate::releases::Release;
+use crate::logged;
+use crate::releases::{Release, Releases};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 
@@ -22,7 +23,7 @@ pub(super) static CHECK: Check = Check {
     category: "Consistency",
     enriching: &[Endpoint::STATSZ, Endpoint::ROUTEZ, Endpoint::EVENTS, Endpoint::JSZ],
 
-    scan: scan::<Downgrade>().finds(Trouble::Downgrade),
+    scan: scan::<Downgrade>().and_logs(logged::releases::downgrades).finds(Trouble::Downgrade),
     page: include_str!("hint_032_downgrade.md"),
     ..ON_SERVERS
 };
@@ -79,12 +80,7 @@ impl RowCheck for Downgrade {
         if release.line() >= before.line() {
             return Ok(Outcome::Ok);
         }
-        let left = at
-            .settings
-            .releases()
-            .lines_after(release)
-            .filter(|line| line.latest.line() <= before.line());
-        let floor = left.filter_map(|line| line.floor).max().filter(|floor| release < *floor);
+        let floor = downgrade_floor(before, release, at.settings.releases());
         let has_kept_all = release >= REFUSING && assets.is_some() && assets == assets_before;
         let step = match floor {
             Some(floor) => Phrase::from("back up the store_dir of ")
@@ -146,4 +142,14 @@ fn misread(seen: &Seen<'_, Server>, release: Release, at: &Judging<'_>) -> Optio
             .kind("misread")
             .facts(told.facts(row, &[stream::METADATA.declared()])),
     )
+}
+
+/// The oldest release that can read the store of `before`, if `release` is older still.
+pub(crate) fn downgrade_floor(
+    before: Release,
+    release: Release,
+    data: &Releases,
+) -> Option<Release> {
+    let left = data.lines_after(release).filter(|line| line.latest.line() <= before.line());
+    left.filter_map(|line| line.floor).max().filter(|floor| release < *floor)
 }

@@ -7,7 +7,8 @@ use super::running::{finding, release_of};
 use crate::check::Check;
 use crate::internal::{Role, Trouble};
 use crate::kit::{Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
-use crate::releases::Release;
+use crate::logged;
+use crate::releases::{Release, Releases};
 use crate::report::Severity;
 use crate::verdict::{Claim, Judging, Phrase, Reason, Verb};
 
@@ -18,7 +19,10 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     category: "Consistency",
 
-    scan: scan::<UpgradeSkipsMinor>().finds(Trouble::Release).role(Role::Advice),
+    scan: scan::<UpgradeSkipsMinor>()
+        .and_logs(logged::releases::skipped_minors)
+        .finds(Trouble::Release)
+        .role(Role::Advice),
     page: include_str!("hint_033_upgrade_skips_minor.md"),
     ..ON_SERVERS
 };
@@ -34,27 +38,33 @@ impl RowCheck for UpgradeSkipsMinor {
     fn judge(seen: &Seen<'_, Server>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
         let release = seen.row().and_then(|_| release_of(seen))?;
         let before = past.replace(release).ok_or(Reason::FirstEpoch)?;
-        let between = at
-            .settings
-            .releases()
-            .lines_after(before)
-            .map(|line| line.latest.line())
-            .filter(|line| *line < release.line());
-        let skipped: Vec<String> =
-            between.map(|(major, minor)| format!("{major}.{minor}")).collect();
+        let skipped = skipped_lines(before, release, at.settings.releases());
         if skipped.is_empty() {
             return Ok(Outcome::Ok);
         }
-        let step = Phrase::from("also read the upgrade guide of ")
-            .names(&skipped)
-            .text(" for changes that concern ")
-            .subject();
-        let claim = Claim::new(Verb::WAS, "upgraded past a minor release", step).detail(
-            Phrase::from("from ").name(&before.to_string()).text(" to ").name(&release.to_string()),
-        );
+        let claim = skipped_claim(before, release, &skipped);
         finding(Severity::Info, claim, &[seen], at)
             .columns(Vec::new())
             .detail("skipped", skipped)
             .into()
     }
+}
+
+pub(crate) fn skipped_lines(before: Release, release: Release, data: &Releases) -> Vec<String> {
+    let between = data
+        .lines_after(before)
+        .map(|line| line.latest.line())
+        .filter(|line| *line < release.line());
+
+    between.map(|(major, minor)| format!("{major}.{minor}")).collect()
+}
+
+pub(crate) fn skipped_claim(before: Release, release: Release, skipped: &[String]) -> Claim {
+    let step = Phrase::from("also read the upgrade guide of ")
+        .names(skipped)
+        .text(" for changes that concern ")
+        .subject();
+    Claim::new(Verb::WAS, "upgraded past a minor release", step).detail(
+        Phrase::from("from ").name(&before.to_string()).text(" to ").name(&release.to_string()),
+    )
 }

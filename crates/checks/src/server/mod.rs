@@ -9,6 +9,7 @@ mod hint_008_disk_waiting;
 mod hint_018_start_refused;
 mod hint_019_store_damaged;
 pub(crate) mod hint_020_server_stalls;
+mod hint_037_goroutine_dump;
 mod links;
 pub(crate) mod server_001_connection_readiness_failure;
 pub(crate) mod server_002_version_mismatch;
@@ -43,6 +44,7 @@ pub const CHECKS: &[&Check] = &[
     &hint_018_start_refused::CHECK,
     &hint_019_store_damaged::CHECK,
     &hint_020_server_stalls::CHECK,
+    &hint_037_goroutine_dump::CHECK,
     &server_001_connection_readiness_failure::CHECK,
     &server_002_version_mismatch::CHECK,
     &server_003_high_cpu_usage::CHECK,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use nats_hindsight_bundle::log::Link;
+use nats_hindsight_bundle::log::{Link, Message};
 use smol_str::SmolStr;
 
 use super::catalogue::Kind;
@@ -16,6 +16,14 @@ pub struct Place {
     pub line: u64,
     /// Its message, cut and without secrets.
     pub text: String,
+}
+
+impl Place {
+    /// Its message behind the connection, Raft group or store that it begins with.
+    #[doc(hidden)]
+    pub fn without_scope(&self) -> &str {
+        str::from_utf8(Message::of(self.text.as_bytes()).text).unwrap_or_default()
+    }
 }
 
 /// What a line names. A part that it does not name is empty.

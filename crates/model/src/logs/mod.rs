@@ -23,6 +23,7 @@ mod join;
 mod mask;
 mod matcher;
 mod scene;
+mod stacks;
 mod tally;
 mod zones;
 
@@ -39,6 +40,12 @@ pub use scene::{
     Banner, Clock, NamedBy, OF_FILE, OF_MIXED_FILE, Run, Scene, Server, SystemLogs, UnknownLine,
     ZoneBy,
 };
+#[doc(hidden)]
+pub use stacks::{
+    Dump, GoroutineGroup, GoroutineState, InferredVersion, Occasion, VersionSource,
+    redacted_stack_line,
+};
+pub(crate) use stacks::{StackLine, version_line};
 pub use tally::Tally;
 pub use zones::LogZone;
 

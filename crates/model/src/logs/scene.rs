@@ -8,6 +8,7 @@ use smol_str::SmolStr;
 
 use super::burst::Burst;
 use super::catalogue::Kind;
+use super::stacks::{Dump, InferredVersion};
 
 /// What the name of a server begins with if only its file is known, and that of the lines of several servers.
 pub const OF_FILE: &str = "the server of ";
@@ -140,6 +141,12 @@ pub struct Run {
     pub from: i64,
     pub to: i64,
     pub lines: u64,
+    /// The stacks that it printed.
+    #[doc(hidden)]
+    pub dumps: Vec<Dump>,
+    /// What stands in for the version if its banner has none.
+    #[doc(hidden)]
+    pub inferred_version: Option<InferredVersion>,
     /// The strands that have its lines. If two runs share none, lines between them may be missing.
     pub(super) strands: BTreeSet<usize>,
 }

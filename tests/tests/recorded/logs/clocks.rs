@@ -80,5 +80,8 @@ fn servers_mixed_under_one_pid_give_no_crash() {
         .collect();
     lines.sort_by_key(|line| &line[..26]);
     let mixed: String = lines.iter().flat_map(|line| ["[1] ", line, "\n"]).collect();
-    assert_eq!(codes(&report(folder([("all.txt", mixed)]), &[])), "-SERVER_002 -SKEW_003");
+    assert_eq!(
+        codes(&report(folder([("all.txt", mixed)]), &[])),
+        "-HINT_029 -HINT_030 -SERVER_002 -SKEW_003"
+    );
 }

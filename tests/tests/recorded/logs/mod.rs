@@ -6,6 +6,7 @@ mod embedded;
 mod harmless;
 mod lines;
 mod outputs;
+mod stacks;
 mod stories;
 mod wrappers;
 

@@ -69,8 +69,7 @@ pub(super) fn of(
         let is_explained = |burst: &Burst| {
             by_kind.get(&burst.kind).is_some_and(|times| times.touch(burst))
                 || (burst.kind.entry().normal == Normal::AtRestarts && busy.touch(burst))
-                || ["Duplicate Route", "probe", "recovered", "frame"]
-                    .contains(&burst.class.as_str())
+                || ["Duplicate Route", "probe", "recovered"].contains(&burst.class.as_str())
         };
         rows.extend(scene.servers.iter().map(|server| row(server, scene, axis, &is_explained)));
     }

@@ -132,7 +132,7 @@ fn all_clear(report: &SystemReport) -> Sentence {
 
 /// What was checked, if that was only streams and consumers.
 fn without_findings(report: &SystemReport, of_input: &Caveat) -> Sentence {
-    if !report.logs.is_empty() && report.lacks_state() && report.findings.is_empty() {
+    if !report.logs.is_empty() && report.lacks_state() && are_mild(&report.findings) {
         return logs::without_findings(report);
     }
     if of_input.judged.is_empty() || !report.findings.is_empty() || !report.unproven.is_empty() {

@@ -6,14 +6,14 @@ use std::sync::Arc;
 use nats_hindsight_bundle::container::{Diversion, whole};
 use nats_hindsight_bundle::encoding;
 use nats_hindsight_bundle::holes::Head;
-use nats_hindsight_bundle::log::{self, MAX_LINE, Origin};
+use nats_hindsight_bundle::log::{self, Line, MAX_LINE, Origin};
 use nats_hindsight_snapshot::format::Limits;
 use nats_hindsight_snapshot::format::source::read_up_to;
 
 use super::{Candidate, Found, HEAD};
 use crate::intake::digest::InputDigest;
 use crate::intake::input::{FileState, InputSource, Outcome};
-use crate::logs::{Copier, Embedded, Folder, LogFile};
+use crate::logs::{Copier, Embedded, Folder, LogFile, StackLine, version_line};
 
 /// A file with more bytes than this is a log if its first 64 KiB have a line of a server, and then holds nothing else.
 pub(super) const SMALL: u64 = 4 << 20;
@@ -63,6 +63,9 @@ fn fold(
     let failure = summary.failure.map(|error| error.to_string());
     let mut file = folder.finish()?;
     file.copy = copy;
+    if let Some((version, copy_line)) = file.mentioned_version.as_ref().zip(copy_line.as_mut()) {
+        copy_line(&Line::new(0, Origin::Bare, version_line(version).as_bytes()));
+    }
     Some((
         Folded { file: Arc::new(file), failure, damaged_at: summary.damaged_at },
         summary.is_export,
@@ -75,6 +78,7 @@ pub(super) fn is_log(head: &[u8]) -> bool {
     if log::may_hold_lines(text.as_bytes()) {
         log::read(&mut text.as_bytes(), log::Order::OldestFirst, 0, &mut |line| {
             is_log |= matches!(line.origin, Origin::Server | Origin::Syslog);
+            is_log |= matches!(StackLine::of(line), Some(StackLine::Frame(_)));
         });
     }
     is_log

@@ -90,7 +90,6 @@ catalogue! {
         stderr("SIGBUS: ").class("SIGBUS"),
         stderr("SIGILL: ").class("SIGILL"),
         stderr("SIGTRAP: ").class("SIGTRAP"),
-        stderr("github.com/nats-io/nats-server/{_}server.{_}").class("frame"),
     }
     Supervisor "supervisor" AtRestarts Single ["SERVER_008" "HINT_001"] "systemd, the kernel or compose say how the process ended." {
         supervisor("Main process exited, code={class}, status={text}"),

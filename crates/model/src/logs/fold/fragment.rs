@@ -10,6 +10,7 @@ use crate::logs::burst::{Burst, Place};
 use crate::logs::catalogue::Kind;
 use crate::logs::mask::cut;
 use crate::logs::scene::Banner;
+use crate::logs::stacks::{Dump, InferredVersion};
 
 const MINUTE: i64 = 60 * SECOND;
 
@@ -54,6 +55,8 @@ pub(in crate::logs) struct Fragment {
     /// How many lines have said that some trouble is over.
     pub(super) cures: u64,
     pub(in crate::logs) bursts: Vec<Burst>,
+    pub(in crate::logs) dumps: Vec<Dump>,
+    pub(in crate::logs) inferred_version: Option<InferredVersion>,
 }
 
 /// Whether the server writes this line only at its start. It also names its cluster later.
@@ -123,7 +126,7 @@ impl Fragment {
     /// Notes what a line says of the process. Returns whether it also belongs into a burst.
     pub(super) fn note(&mut self, line: &Line<'_>, said: &Said<'_>) -> bool {
         let (kind, values) = (said.kind(), &said.values);
-        let is_telling = kind == Some(Kind::ConfigRefused) || values.class == "frame";
+        let is_telling = kind == Some(Kind::ConfigRefused);
         self.is_server |= is_telling || !matches!(line.origin, Origin::Bare | Origin::Supervisor);
         self.has_known |= kind.is_some();
         let is_info =

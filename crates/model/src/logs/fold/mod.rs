@@ -29,6 +29,7 @@ pub use pieces::{Copier, OnLine, OnPiece, pieces};
 
 use super::catalogue::Kind;
 use super::mask;
+use super::stacks::{MentionedVersions, StackLine, StackReader};
 use super::tally::Tally;
 use bursts::Bursts;
 use said::Said;
@@ -57,6 +58,8 @@ pub(crate) struct LogFile {
     pub(crate) is_thinned: bool,
     /// The number of its copy, if a [`Copier`] made one.
     pub(crate) copy: Option<usize>,
+    /// The version of the server, if only the text around the log states it.
+    pub(crate) mentioned_version: Option<SmolStr>,
 }
 
 impl LogFile {
@@ -79,13 +82,25 @@ pub(crate) struct Folder {
     /// The strand of the previous line, with its label as the wrapper gave it.
     previous: Option<(usize, [SmolStr; 3])>,
     bursts: Bursts,
+    stacks: StackReader,
+    versions: MentionedVersions,
     form: String,
 }
 
 impl Folder {
     pub(crate) fn new(order: Order) -> Self {
         let (file, strands, by_label, previous, form) = Default::default();
-        Self { order, file, strands, by_label, previous, bursts: Bursts::new(order), form }
+        Self {
+            order,
+            file,
+            strands,
+            by_label,
+            previous,
+            bursts: Bursts::new(order),
+            stacks: StackReader::new(order),
+            versions: MentionedVersions::default(),
+            form,
+        }
     }
 
     /// Adds a line. Returns whether it belongs to the log, and not to the text around it.
@@ -100,6 +115,11 @@ impl Folder {
             }
             return line.origin != Origin::Unsure;
         }
+        if let Some(content) = StackLine::of(line) {
+            let (at, _) = self.place(&Line { pid: None, ..*line }, None);
+            self.stacks.add(at, line.number, content);
+            return true;
+        }
         let text =
             utf8(line.message).map_or_else(|| String::from_utf8_lossy(line.message), Into::into);
         let mut rebuilt = String::new();
@@ -107,10 +127,14 @@ impl Folder {
         let is_own = matches!(line.origin, Origin::Server | Origin::Syslog) && !said.is_foreign();
         let is_warning = line.level >= Some(Level::Warning);
         if !is_own && said.entry.is_none() && !self.continues_paste(line) {
+            self.versions.add(&text);
             self.file.others += u64::from(!line.message.is_empty());
             return false;
         }
         let (at, time) = self.place(line, Some(&said));
+        if said.kind() == Some(Kind::CrashDump) {
+            self.stacks.add_crash(at, line.number, said.message);
+        }
         let fragment = &mut self.file.fragments[at];
         if fragment.note(line, &said) {
             self.bursts.add((at, fragment), &said, (time, line.number));
@@ -198,9 +222,11 @@ impl Folder {
 
     /// The folded file, or `None` if it has no line of a server.
     pub(crate) fn finish(self) -> Option<LogFile> {
-        let Self { mut file, order, bursts, .. } = self;
+        let Self { mut file, order, bursts, stacks, versions, .. } = self;
         file.order = order;
         file.is_thinned |= bursts.is_thinned();
+        file.is_thinned |= stacks.finish(&mut file.fragments);
+        file.mentioned_version = versions.finish(&mut file.fragments);
         fragment::settle(&mut file.fragments, file.labels.len(), order);
         // What looks like a panic or an exit in the lines of another program is no evidence.
         let mut is_server = vec![false; file.labels.len()];

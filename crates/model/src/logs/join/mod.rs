@@ -24,6 +24,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use smol_str::SmolStr;
 
 use super::scene::{Clock, Scene, SystemLogs, UnknownLine};
+use super::stacks::share_version;
 use crate::intake::{Intake, Problem};
 use crate::systems::{Identity, System};
 use anchors::Anchors;
@@ -104,6 +105,7 @@ fn of_system(
     let scene =
         |(clock, parts)| Scene { clock, servers: runs::servers(parts), routes: routes.clone() };
     let mut scenes: Vec<Scene> = pairs::by_clock(parts).into_iter().map(scene).collect();
+    share_version(&mut scenes);
     scenes.sort_by_key(|it| {
         let (from, to) = it.span();
         (it.clock != Clock::Utc, it.clock == Clock::Missing, Reverse((it.servers.len(), to - from)))

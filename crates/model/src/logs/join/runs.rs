@@ -11,6 +11,7 @@ use crate::logs::SECOND;
 use crate::logs::burst::Burst;
 use crate::logs::catalogue::Kind;
 use crate::logs::scene::{Run, Server};
+use crate::logs::stacks::Dump;
 
 /// Most servers of one name that are told apart.
 const NAMESAKES: usize = 16;
@@ -78,7 +79,11 @@ fn of_seat(seat: &Seat, mut parts: Vec<Part>) -> Vec<Server> {
         let (run, _) = runs.at(part, part.fragment.from);
         run.banner.complete(&part.fragment.banner);
         run.lines += part.fragment.lines;
-        runs.at(part, part.fragment.to);
+        let (run, _) = runs.at(part, part.fragment.to);
+        run.inferred_version =
+            run.inferred_version.take().or(part.fragment.inferred_version.take());
+        let dumps = part.fragment.dumps.drain(..);
+        run.dumps.extend(dumps.map(|dump| Dump { file: part.file.clone(), ..dump }));
         let is_one_run = part.fragment.start().map(|_| part.fragment.from);
         if let Some(from) = is_one_run {
             let bursts = &mut runs.at(part, from).1;

@@ -100,7 +100,14 @@ fn a_range_of_epochs_keeps_the_cause_of_their_findings() {
 
 #[test]
 fn a_cut_that_needs_only_epochs_is_a_plain_recording() {
-    let cut = cut(fixtures().join("logs/crash-loop-with-epochs"), &["--finding", "HINT_029"]);
+    // The log is of a release without advisories, so it adds nothing to the finding.
+    let ticket = folder([("s1.log", composed(&[]))]);
+    for file in sorted_entries(&fixtures().join("logs/crash-loop-with-epochs")) {
+        if file.extension().is_some_and(|it| it == "zst") {
+            fs::copy(&file, ticket.path().join(file.file_name().unwrap())).unwrap();
+        }
+    }
+    let cut = cut(&ticket, &["--finding", "HINT_029"]);
     assert_eq!(report(cut, &[])["inputs"][0]["kind"], "snapshot");
 }
 

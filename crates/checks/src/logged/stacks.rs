@@ -15,9 +15,8 @@ use crate::report::Severity;
 use crate::verdict::{Claim, Episode, Hearing, Phrase, Quote, Verb};
 use crate::words::quantity;
 
-/// Most groups that a finding lists, and most functions that it quotes of each.
+/// Most groups that a finding lists.
 const LISTED_GROUPS: usize = 10;
-const QUOTED_FUNCTIONS: usize = 4;
 
 pub(crate) fn summarised(scene: &Scene, out: &mut Hearing<'_>) {
     let data = out.settings.releases();
@@ -44,7 +43,7 @@ pub(super) fn quote(
     group: &GoroutineGroup,
     time: i64,
 ) -> Quote {
-    let text = group.functions[..group.functions.len().min(QUOTED_FUNCTIONS)].join(" < ");
+    let text = group.symbol.to_string();
     let place = format!("{}:{}", dump.file, group.line);
     Quote { name, server: server.name.clone(), kind: Kind::CrashDump, time, place, text }
 }

@@ -114,6 +114,7 @@ fn the_catalogue_feeds_exactly_the_checks_that_read_logs_and_each_of_them_fires(
     let fed: BTreeSet<&str> = CATALOGUE.iter().flat_map(|entry| entry.feeds).copied().collect();
     assert_eq!(fed, reading);
     let found = EXPECTED.iter().chain(RARE).map(|it| it.1).chain(SEQUENCES.iter().map(|it| it.1));
+    let found = found.chain([super::stacks::FIRING]);
     let found = found.flat_map(str::split_whitespace).map(|code| code.trim_start_matches('-'));
     let silent = &reading - &found.collect();
     assert!(silent.is_empty(), "no test makes these fire on a log: {silent:?}");

@@ -7,6 +7,9 @@ use super::{codes, composed, finding, folder, listed, report, run};
 
 const SERVER: &str = "github.com/nats-io/nats-server/v2/server";
 
+/// The checks that only these tests make fire on a log.
+pub(super) const FIRING: &str = "HINT_031 HINT_032 HINT_033";
+
 /// `$` stands for the package of the server.
 const CRASH: &str = "panic: runtime error: slice bounds out of range [:9] with capacity 4
 
@@ -193,9 +196,9 @@ fn the_versions_in_banners_are_judged() {
         let [first, second] = [before, after].map(|it| composed(&lines).replace("2.14.6", it));
         codes(&report(folder([("s1.log", first + &second.replace(" 12:", " 13:"))]), &[]))
     };
-    assert_eq!(judged("2.14.5", "2.14.6"), "");
-    assert_eq!(judged("2.11.8", "2.14.6"), "-HINT_033");
-    assert_eq!(judged("2.12.1", "2.11.8"), "-HINT_029 -HINT_030 HINT_032");
+    assert_eq!(judged("2.14.5", "2.14.6"), "-SERVER_002");
+    assert_eq!(judged("2.11.8", "2.14.6"), "-HINT_033 -SERVER_002");
+    assert_eq!(judged("2.12.1", "2.11.8"), "-HINT_029 -HINT_030 -SERVER_002 HINT_032");
 }
 
 #[test]

@@ -31,7 +31,7 @@ catalogue! {
     Start "start" Always Single ["SERVER_008"] "A new process starts." {
         server("Starting nats-server"),
     }
-    Banner "banner" Always Single ["SERVER_002" "SKEW_003"] "The version, name, cluster and id of a process." {
+    Banner "banner" Always Single ["SERVER_002" "SKEW_003" "HINT_029" "HINT_030" "HINT_032" "HINT_033"] "The version, name, cluster and id of a process." {
         server("Version:{name}").class("version"),
         server("Name:{name}").class("name"),
         server("ID:{name}").class("id"),
@@ -81,7 +81,7 @@ catalogue! {
     ConfigRefused "config_refused" Never Single ["HINT_018"] "The configuration is invalid, so the process exits before it logs anything." {
         stderr("nats-server: {text}").holding(Configuration),
     }
-    CrashDump "crash_dump" Never MINUTE ["SERVER_008" "HINT_001"] "The Go runtime ends the process and prints its stacks." {
+    CrashDump "crash_dump" Never MINUTE ["SERVER_008" "HINT_001" "HINT_037"] "The Go runtime ends the process and prints its stacks." {
         stderr("panic: {text}").class("panic"),
         stderr("fatal error: {text}").class("fatal error"),
         stderr("SIGABRT: ").class("SIGABRT"),
@@ -383,7 +383,7 @@ catalogue! {
         server("JetStream consumer '{account} > {stream} > {consumer}' {_}past last stream sequence"),
         server("Detected consumer '{account} > {stream} > {consumer}' {_}is ahead of stream"),
     }
-    SourceFailed "source_failed" AtRestarts MINUTE ["HINT_010"] "A mirror or source could not create its consumer, or could not store a message." {
+    SourceFailed "source_failed" AtRestarts MINUTE ["HINT_010" "HINT_031"] "A mirror or source could not create its consumer, or could not store a message." {
         server("JetStream error response for stream {stream} create source consumer {_}: {text}"),
         server("JetStream error response for {_}: {text}"),
         server("Error processing inbound {_} for '{account}' > '{stream}': {text}"),

@@ -57,7 +57,8 @@ pub struct GoroutineGroup {
     pub minutes: u64,
     /// Functions of the server such as `raft.run` or `stree.SubjectTree.match`, the innermost first.
     pub functions: Vec<SmolStr>,
-    /// The line of the innermost function.
+    /// The innermost function as the stack has it, and its line.
+    pub symbol: SmolStr,
     pub line: u64,
     /// Whether it has the first goroutine of the dump, which in a crash is the one that failed.
     pub is_first: bool,

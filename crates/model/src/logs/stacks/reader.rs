@@ -145,6 +145,7 @@ impl Process {
                 let goroutine = self.goroutine.get_or_insert(one);
                 if goroutine.functions.is_empty() {
                     goroutine.line = line;
+                    goroutine.symbol.clone_from(&symbol);
                 }
                 if goroutine.functions.len() < MAX_FUNCTIONS {
                     goroutine.functions.push(function_name(&symbol));

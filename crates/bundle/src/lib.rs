@@ -23,6 +23,8 @@ pub mod pasted;
 #[doc(hidden)]
 pub mod platform;
 pub mod problem;
+#[doc(hidden)]
+pub mod quoted;
 mod reading;
 mod renamed;
 mod tool;
@@ -32,7 +34,7 @@ pub use gather::{Artifact, ArtifactKind, Gather};
 
 pub use problem::Problem;
 #[doc(hidden)]
-pub use tool::{error_explanations, is_blanked};
+pub use tool::is_blanked;
 
 #[doc(hidden)]
 pub use crate::renamed::container::*;

@@ -212,10 +212,31 @@ pub static LINKS: &[Link] = &[
     link(&[ConnectionSkew], Same, &[SubscriptionSkew]),
     link(&[RemoteClients, GatewayTraffic], Account, &[RemoteClients]),
     link(&[RemoteClients], Same, &[GatewayTraffic]),
+    // A client reports an error.
+    link(
+        &[NoLeader, LeaderUnknown, NoMetaLeader, JetstreamUnhealthy, ApiBacklog],
+        Implicated,
+        &[RequestFailed],
+    ),
+    link(&[NoLeader, ConsumerStalled, ConsumerAhead, AcksDenied], Implicated, &[PullFailed]),
+    link(
+        &[ConnectionLimit, AcceptFailed, RestartLoop, ServerDown, PodNotRunning],
+        Implicated,
+        &[ConnectFailed],
+    ),
+    link(
+        &[FileStoreFull, StorageReserved, AccountStorage, FileStoreLow],
+        Implicated,
+        &[StorageRefused],
+    ),
     // A consumer cannot work without its stream.
     link(&[NoLeader], Stream, ANY),
     link(&[RollingRestart, ScaleIn, ScaleOut, ReplicaChange, StepDown, Deployment], PartOf, ANY),
 ];
+
+/// The errors that a text quotes. They have no time, so any time fits their causes.
+pub const QUOTED: &[Trouble] =
+    &[RequestFailed, PullFailed, ConnectFailed, StorageRefused, QuotedError];
 
 /// What happens at one moment, and is worth naming before a problem even without a link.
 pub const CHANGES: &[Trouble] = &[

@@ -9,6 +9,7 @@ mod evidence;
 mod explained;
 mod kit;
 mod logged;
+mod quoted;
 mod services;
 mod subjects;
 
@@ -53,6 +54,7 @@ pub const FAMILIES: &[&[&Check]] = &[
     meta::CHECKS,
     optimisation::CHECKS,
     platform::CHECKS,
+    quoted::CHECKS,
     release::CHECKS,
     server::CHECKS,
     service::CHECKS,

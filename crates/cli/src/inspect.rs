@@ -61,7 +61,11 @@ pub(crate) fn run(args: &InspectArgs, rules: &Rules, color: Color) -> Result<Exi
     if survey.problems.iter().any(|problem| problem.kind == survey::CREDENTIAL_RECORDED) {
         print_message("warning", survey::REPLACE_THE_KEY);
     }
-    if survey.epochs.is_empty() && survey.logs.is_empty() && survey.platform.is_empty() {
+    if survey.epochs.is_empty()
+        && survey.logs.is_empty()
+        && survey.platform.is_empty()
+        && intake.quoted_errors().is_empty()
+    {
         let found = intake.inputs.len() + intake.problems.len();
         print_message("error", sources::no_epoch(found));
         return Ok(ExitCode::from(3));

@@ -130,6 +130,8 @@ pub(crate) fn without_epochs(intake: &Intake) -> &'static str {
         "found only server logs, and this needs a recording; `hindsight analyze` reads them"
     } else if intake.platform().is_some() {
         "found only Kubernetes objects, and this needs a recording; `hindsight analyze` reads them"
+    } else if !intake.quoted_errors().is_empty() {
+        "found only quoted errors, and this needs a recording; `hindsight analyze` reads them"
     } else {
         "found no recording that can be read; `hindsight inspect` says why"
     }

@@ -8,7 +8,8 @@ use std::sync::{Mutex, PoisonError};
 
 use nats_hindsight_files::NewFolder;
 use nats_hindsight_model::intake::{
-    self, FileState, Input, Intake, IntakeError, Progress, REPORTED_TROUBLE, RedactionNote, Source,
+    self, ErrorFile, FileState, Input, Intake, IntakeError, Progress, REPORTED_TROUBLE,
+    RedactionNote, Source,
 };
 use nats_hindsight_snapshot::format::Limits;
 use rayon::prelude::*;
@@ -187,6 +188,7 @@ fn write(
     if intake.epochs.is_empty()
         && paths.is_empty()
         && intake.platform().is_none()
+        && intake.quoted_errors().is_empty()
         && note.troubles.is_empty()
     {
         return Err(CopyError::Nothing);
@@ -200,6 +202,7 @@ fn write(
         naming.objects(platform, &mut objects)?;
         objects.flush()?;
     }
+    quoted_errors(redactor, &intake, &mut draft)?;
     let lost = epochs(redactor, &intake, &Mutex::new(&mut draft), progress)?;
     note.partly_read += lost;
     let mut own = draft.file(Path::new("redacted.json"), Format::Note, "a reported error")?;
@@ -217,6 +220,16 @@ fn write(
         ..Summary::default()
     };
     Ok((draft, summary))
+}
+
+fn quoted_errors(redactor: &Redactor, intake: &Intake, draft: &mut Draft) -> io::Result<()> {
+    for (at, text) in intake.quoted_errors().iter().enumerate() {
+        let mut file = draft.file(Path::new(&ErrorFile::name(at)), Format::Note, text.path)?;
+        ErrorFile { quotes: text.errors.iter().map(|it| redactor.quote(it)).collect() }
+            .write(&mut file)?;
+        file.flush()?;
+    }
+    Ok(())
 }
 
 /// Writes each epoch, and counts those that are so damaged that nothing is left of them.

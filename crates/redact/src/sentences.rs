@@ -1,19 +1,12 @@
 //! Our own sentences about the trouble that an input reports. Their words stay, and only their values are replaced.
 
-use std::sync::LazyLock;
-
-use nats_hindsight_bundle::error_explanations;
+use nats_hindsight_messages::{Catalogue, Field, Setting};
+use nats_hindsight_model::intake::{Quote, QuotedError};
 
 use crate::redactor::Redactor;
 use crate::words::{is_fixed, is_quantity};
 
-static FORMS: LazyLock<Vec<String>> = LazyLock::new(|| {
-    let explained = error_explanations().flat_map(|explanation| {
-        [r#""{error}". "#, r#""{error}" ({error}). "#].map(|quote| [quote, &explanation].concat())
-    });
-    let listed = include_str!("sentences.txt").lines().filter(|line| !line.starts_with('#'));
-    explained.chain(listed.map(str::to_owned)).collect()
-});
+const FORMS: &str = include_str!("sentences.txt");
 
 /// A part of a sentence.
 #[derive(Clone, Copy)]
@@ -28,8 +21,44 @@ pub(crate) enum Part<'a> {
 
 /// The parts of a sentence. One of no known form is taken for text from the input.
 pub(crate) fn parts(sentence: &str) -> Vec<Part<'_>> {
-    let known = FORMS.iter().find_map(|form| parts_by(form, sentence));
-    known.unwrap_or_else(|| vec![Part::Error(sentence)])
+    let known = FORMS
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+        .find_map(|form| parts_by(form, sentence));
+    known.unwrap_or_else(|| parts_of_error(sentence, Catalogue::built_in()))
+}
+
+/// The fixed words of the messages in a quoted error, their values, and the text between them.
+fn parts_of_error<'a>(text: &'a str, catalogue: &Catalogue) -> Vec<Part<'a>> {
+    let (mut parts, mut at) = (Vec::new(), 0);
+    for found in catalogue.search(text, Setting::Nats) {
+        let Some(before) = text.get(at..found.range.start) else { continue };
+        parts.push(Part::Error(before));
+        at = found.range.start;
+        for value in &found.values {
+            parts.push(Part::Fixed(&text[at..value.range.start]));
+            let content = &text[value.range.clone()];
+            parts.push(match value.field {
+                _ if content == "…" => Part::Fixed(content),
+                Field::Number | Field::Duration if is_quantity(content, usize::MAX) => {
+                    Part::Fixed(content)
+                }
+                Field::Account
+                | Field::Stream
+                | Field::Consumer
+                | Field::Subject
+                | Field::Peer
+                | Field::Name
+                | Field::Path => Part::Name(content),
+                _ => Part::Error(content),
+            });
+            at = value.range.end;
+        }
+        parts.push(Part::Fixed(&text[at..found.range.end]));
+        at = found.range.end;
+    }
+    parts.push(Part::Error(&text[at..]));
+    parts
 }
 
 fn parts_by<'a>(form: &'a str, sentence: &'a str) -> Option<Vec<Part<'a>>> {
@@ -60,6 +89,19 @@ fn in_backticks(text: &str) -> Option<&str> {
 
 impl Redactor {
     pub(crate) fn sentence(&self, sentence: &str) -> String {
+        self.joined(parts(sentence))
+    }
+
+    pub(crate) fn quote(&self, QuotedError { quote, catalogue }: &QuotedError) -> Quote {
+        Quote {
+            text: self.joined(parts_of_error(&quote.text, catalogue)),
+            stream: self.name(&quote.stream),
+            consumer: self.name(&quote.consumer),
+            ..*quote
+        }
+    }
+
+    fn joined(&self, parts: Vec<Part<'_>>) -> String {
         let entry = |entry: &str| match (in_backticks(entry), entry.split_once(": ")) {
             (Some(name), _) => format!("`{}`", self.name(name)),
             (None, Some((name, reason))) => format!("{}: {}", self.name(name), self.error(reason)),
@@ -73,6 +115,6 @@ impl Redactor {
             Part::Names(names) => names.split(", ").map(entry).collect::<Vec<_>>().join(", "),
             Part::Error(text) => self.error(text),
         };
-        parts(sentence).into_iter().map(replaced).collect()
+        parts.into_iter().map(replaced).collect()
     }
 }

@@ -11,6 +11,7 @@ use nats_hindsight_snapshot::{Endpoint, Endpoints};
 
 use crate::internal::{Profile, Role, Trouble};
 use crate::platform::PlatformRule;
+use crate::quoted::ErrorRule;
 use crate::report::Severity;
 use crate::verdict::{Hearing, Judging};
 
@@ -137,9 +138,18 @@ impl Check {
         }
     }
 
-    /// Whether it judges epochs, and not only logs or Kubernetes objects.
+    /// How it judges the errors that texts quote, if that is what it does.
+    #[doc(hidden)]
+    pub fn error_rule(&self) -> Option<ErrorRule> {
+        match &self.scan {
+            Scan::Follow(follow) => follow.errors,
+            Scan::Epoch(_) => None,
+        }
+    }
+
+    /// Whether it judges epochs, and not only logs, quoted errors or Kubernetes objects.
     pub fn reads_epochs(&self) -> bool {
-        !self.reads_only_logs() && self.platform_rule().is_none()
+        !self.reads_only_logs() && self.platform_rule().is_none() && self.error_rule().is_none()
     }
 
     /// The kinds of its subjects, each with the endpoints it requires.
@@ -182,6 +192,7 @@ impl Scan {
             definition: None,
             logs: None,
             platform: None,
+            errors: None,
             profile: Profile::PLAIN,
         })
     }
@@ -252,6 +263,13 @@ impl Scan {
     #[doc(hidden)]
     pub const fn only_logs(rule: LogRule) -> Self {
         Self::follow::<NoEpochs>().and_logs(rule)
+    }
+
+    /// For a check that judges the errors that texts quote.
+    #[doc(hidden)]
+    pub const fn only_errors(rule: ErrorRule) -> Self {
+        let Self::Follow(follow) = Self::follow::<NoEpochs>() else { unreachable!() };
+        Self::Follow(SequenceCheck { errors: Some(rule), ..follow })
     }
 
     /// For a check that judges Kubernetes workloads.
@@ -337,6 +355,8 @@ pub struct SequenceCheck {
     pub logs: Option<LogRule>,
     #[doc(hidden)]
     pub platform: Option<PlatformRule>,
+    #[doc(hidden)]
+    pub errors: Option<ErrorRule>,
     #[doc(hidden)]
     pub profile: Profile,
 }

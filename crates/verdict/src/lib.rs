@@ -12,6 +12,8 @@ pub mod inventory;
 pub mod plain;
 #[doc(hidden)]
 pub mod platform;
+#[doc(hidden)]
+pub mod quoted;
 pub mod releases;
 mod renamed;
 pub mod report;

@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 
 use jiff::Timestamp;
 use nats_hindsight_model::decode::DecodeCache;
-use nats_hindsight_model::intake::Intake;
+use nats_hindsight_model::intake::{Intake, TextErrors};
 use nats_hindsight_model::logs::SystemLogs;
 use nats_hindsight_model::platform::{Joined, Platform};
 use nats_hindsight_model::rows::Layout;
@@ -22,7 +22,7 @@ use super::prefetch::Prefetch;
 use super::range::Range;
 use super::report::SystemEvidence;
 use super::timeline::{Judged, Timeline, Track};
-use super::{Progress, Stopped, platform};
+use super::{Progress, Stopped, platform, quoted};
 use crate::check::Check;
 use crate::pace::Pace;
 use crate::report::EpochRow;
@@ -46,6 +46,8 @@ pub(super) struct Job<'a> {
     pub(super) unread: &'a OnceLock<Unread>,
     /// The logs of all systems. They travel with the inputs, so they wait too.
     pub(super) logs: &'a (dyn Fn() -> &'a [SystemLogs] + Sync),
+    /// Whether the input has exactly one system, so that quoted errors can only be about that.
+    pub(super) has_one_system: &'a (dyn Fn() -> bool + Sync),
 }
 
 impl Job<'_> {
@@ -72,6 +74,7 @@ impl Job<'_> {
                 .collect(),
             logs: (self.logs)().iter().find(|logs| logs.label == system.label),
             workloads: workloads.as_ref(),
+            errors: self.errors(),
             unread: self.unread.get_or_init(|| Unread::of(self.intake)),
         };
         Ok(timeline.finish(&evidence))
@@ -147,6 +150,18 @@ impl Job<'_> {
         )
     }
 
+    /// Judges the quoted errors by themselves, if there are any and they belong to no system.
+    pub(super) fn judge_errors(&self) -> Option<Judged> {
+        if (self.has_one_system)() || self.intake.quoted_errors().is_empty() {
+            return None;
+        }
+        Some(self.without_epochs((quoted::LABEL, vec![quoted::moment()]), None, None))
+    }
+
+    fn errors(&self) -> Vec<TextErrors<'_>> {
+        if (self.has_one_system)() { self.intake.quoted_errors() } else { Vec::new() }
+    }
+
     fn without_epochs(
         &self,
         (label, rows): (&str, Vec<EpochRow>),
@@ -162,6 +177,11 @@ impl Job<'_> {
             recorded: Vec::new(),
             logs,
             workloads,
+            errors: if logs.is_none() && workloads.is_none() {
+                self.intake.quoted_errors()
+            } else {
+                self.errors()
+            },
             unread,
         })
     }

@@ -14,7 +14,7 @@
 //! | `fold` | turns verdicts into intervals, by the `numbers` of their subjects |
 //! | `measures`, `thinned` | keep the numbers that checks measure, for curves |
 //! | `figures` | keeps what the overview, the topology and the tables show of the system |
-//! | `epochs`, `logs`, `platform` | are the sources of evidence: each says what it shows as `episode`s |
+//! | `epochs`, `logs`, `platform`, `quoted` | are the sources of evidence: each says what it shows as `episode`s |
 //! | `triggers` | notes what happened without being a fault: edits, rollouts, surges, cut links and planned work |
 //! | `conclude` | merges these, applies the configuration, links causes, and writes the findings |
 //! | `report`, `overview` | make the report of a system, with its headline and its story |
@@ -45,6 +45,7 @@ mod overview;
 mod places;
 mod platform;
 mod prefetch;
+mod quoted;
 mod range;
 mod report;
 mod roll;
@@ -232,6 +233,12 @@ fn each_judged(
     let (systems, grouping) = systems::group(&identities);
     let (unread, joined) = (OnceLock::new(), OnceLock::new());
     let joined = || joined.get_or_init(|| of_systems(intake, &identities, &systems));
+    let alone =
+        || joined().0.iter().filter(|logs| systems.iter().all(|system| system.label != logs.label));
+    let has_one_system = || match systems.len() + alone().count() {
+        0 => intake.platform().is_some(),
+        count => count == 1,
+    };
     let job = judge::Job {
         intake,
         options,
@@ -241,6 +248,7 @@ fn each_judged(
         progress,
         unread: &unread,
         logs: &|| &joined().0,
+        has_one_system: &has_one_system,
     };
     let mut done = 0;
     for system in &systems {
@@ -249,11 +257,11 @@ fn each_judged(
         }
     }
     let (logs, of_zones) = joined();
-    let alone = logs.iter().filter(|logs| systems.iter().all(|system| system.label != logs.label));
     let of_logs =
-        alone.enumerate().map(|(at, logs)| job.judge_logs(logs, at == 0 && systems.is_empty()));
+        alone().enumerate().map(|(at, logs)| job.judge_logs(logs, at == 0 && systems.is_empty()));
     let view = intake.platform().filter(|_| systems.is_empty() && logs.is_empty());
-    if of_logs.chain(view.map(|view| job.judge_platform(view))).try_for_each(each).is_break() {
+    let of_objects = view.map(|view| job.judge_platform(view));
+    if of_logs.chain(of_objects).chain(job.judge_errors()).try_for_each(each).is_break() {
         return Err(EngineError::Stopped);
     }
     let of_inputs =

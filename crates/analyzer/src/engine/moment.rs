@@ -62,6 +62,8 @@ pub fn first_epochs(
         progress,
         unread: &OnceLock::new(),
         logs: &|| &logs,
+        // A quoted error has no time, so it is no part of an earlier moment.
+        has_one_system: &|| false,
     };
     let judged = job.judge(system, count, &mut 0)?;
     Ok((judged.report, judged.last_verdicts))

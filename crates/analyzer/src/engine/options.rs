@@ -79,6 +79,11 @@ impl Options {
         self.enabled().into_iter().filter(|check| check.platform_rule().is_some()).collect()
     }
 
+    /// The checks that judge quoted errors, in the same order.
+    pub(super) fn selected_for_errors(&self) -> Vec<&'static Check> {
+        self.enabled().into_iter().filter(|check| check.error_rule().is_some()).collect()
+    }
+
     fn enabled(&self) -> Vec<&'static Check> {
         let mut checks = self.checks.clone();
         checks.retain(|check| !self.settings.disabled.contains(check.code));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use nats_hindsight_model::intake::EpochIndex;
+use nats_hindsight_model::intake::{EpochIndex, TextErrors};
 use nats_hindsight_model::logs::SystemLogs;
 use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::platform::Joined;
@@ -17,6 +17,7 @@ use super::options::Extent;
 use super::overview::{self, Caveat, Passed, Unread};
 use super::places;
 use super::platform::Objects;
+use super::quoted::Errors;
 use super::range::Range;
 use super::unknowns::MAX_SUBJECTS;
 use crate::report::{
@@ -33,6 +34,7 @@ pub(super) struct SystemEvidence<'a> {
     pub(super) recorded: Vec<&'a EpochIndex>,
     pub(super) logs: Option<&'a SystemLogs>,
     pub(super) workloads: Option<&'a Joined>,
+    pub(super) errors: Vec<TextErrors<'a>>,
     pub(super) unread: &'a Unread,
 }
 
@@ -59,6 +61,11 @@ impl Fold<'_> {
         }
         if let Some(workloads) = evidence.workloads {
             sources.push(Box::new(Objects::new(workloads, epochs, self.options)));
+        }
+        if let Some(last) = epochs.last()
+            && !evidence.errors.is_empty()
+        {
+            sources.push(Box::new(Errors::new(&evidence.errors, last, self)));
         }
         let conclusion = conclude(episodes, &mut sources, &context);
 

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use nats_hindsight_snapshot::format::Limits;
 
 use super::limits::MAX_REMARKS;
+use crate::quoted::Quote;
 use crate::reading::{Document, Other, Reading, Remark, RemarkKind};
 
 /// A reading in the making.
@@ -64,13 +65,23 @@ impl Found {
         }
     }
 
+    /// Notes the error of an API response.
+    pub(super) fn refusal(&mut self, quote: Quote) {
+        let all = &mut self.reading.refusals;
+        let is_new = || all.iter().all(|it| it.code != quote.code);
+        // Beyond the limit, repetitions of a code are no longer counted.
+        if all.len() < MAX_REMARKS || (all.len() < 2 * MAX_REMARKS && is_new()) {
+            all.push(quote);
+        }
+    }
+
     pub(super) fn other(&mut self, other: Other) {
         self.reading.others.insert(other);
     }
 
     /// Sorts by line, and says which limits were exceeded.
     pub(super) fn finish(self) -> Reading {
-        let Reading { mut documents, mut remarks, others } = self.reading;
+        let Reading { mut documents, mut remarks, others, errors, .. } = self.reading;
         let limit = |line, text| Remark { kind: RemarkKind::Limit, line, text };
         documents.sort_by_key(|document| document.line);
         remarks.sort_by_key(|remark| remark.line);
@@ -90,6 +101,6 @@ impl Found {
             remarks.push(limit(line, text));
             remarks.sort_by_key(|remark| remark.line);
         }
-        Reading { documents, remarks, others }
+        Reading { documents, remarks, others, errors, ..Reading::default() }
     }
 }

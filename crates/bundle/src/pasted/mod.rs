@@ -18,6 +18,7 @@ mod unwrap;
 
 use std::borrow::Cow;
 
+use nats_hindsight_messages::Catalogue;
 use nats_hindsight_snapshot::format::Limits;
 
 use found::Found;
@@ -29,6 +30,15 @@ pub use crate::reading::{
 
 /// Reads a file of text in any encoding. Limit `max_entries` applies to the number of documents.
 pub fn read(bytes: &[u8], limits: &Limits) -> Reading {
+    read_with(bytes, limits, &Catalogue::built_in)
+}
+
+/// The same with another catalogue of errors, which is asked for only if there is text to search.
+pub fn read_with(
+    bytes: &[u8],
+    limits: &Limits,
+    catalogue: &dyn Fn() -> &'static Catalogue,
+) -> Reading {
     let decoded = crate::encoding::decode(bytes);
     let mut found = Found::new(limits);
     if others::is_own_page(&decoded.text) {
@@ -45,6 +55,7 @@ pub fn read(bytes: &[u8], limits: &Limits) -> Reading {
         crate::tool::read(&text, &mut found.reading);
         missed::find(&rest, &mut found);
     }
+    crate::quoted::Search::new(catalogue).run(&rest, &mut found.reading);
     // The code page of a text that gave nothing is of no interest.
     if let Some(line) = decoded.guessed_at.filter(|_| !found.is_empty()) {
         let page = if crate::encoding::is_oem(bytes) { "code page 850" } else { "Windows-1252" };

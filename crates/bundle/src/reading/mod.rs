@@ -3,10 +3,12 @@
 mod tree;
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use nats_hindsight_snapshot::Endpoint;
 
+use crate::quoted::{Quote, QuotedError};
 pub use tree::{Node, Rounded, Value};
 
 /// A line that was joined to the one before it. It keeps the numbers of later lines, and unlike a blank line it does
@@ -22,6 +24,12 @@ pub struct Reading {
     pub remarks: Vec<Remark>,
     /// Other things that it holds.
     pub others: BTreeSet<Other>,
+    /// The different errors that it quotes, in the order of the text.
+    pub errors: Vec<QuotedError>,
+    /// The errors of API responses, until they are looked up.
+    pub(crate) refusals: Vec<Quote>,
+    /// The lines that were read as blocks of the `nats` tool.
+    pub(crate) blocks: Vec<RangeInclusive<u32>>,
 }
 
 /// One reply, or one stream or consumer, in the shape in which a server sends it.
@@ -87,8 +95,7 @@ pub struct Remark {
 /// What a remark is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RemarkKind {
-    /// The text reports trouble that no table holds: an error of the JetStream API or of the tool, or a limit that
-    /// is reached.
+    /// The text reports trouble that no table holds, such as a limit that is reached.
     Trouble,
     /// A document is cut off, elided or altered, and only its intact parts are read.
     Partial,

@@ -21,7 +21,7 @@ pub(super) struct Line<'a> {
 #[derive(Clone, Copy)]
 pub(super) struct Lines<'a> {
     rest: &'a str,
-    number: u32,
+    pub(super) number: u32,
 }
 
 /// Most blank lines within an output: the tool prints up to three, and some editors double them.

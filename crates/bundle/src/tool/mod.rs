@@ -19,7 +19,7 @@ mod names;
 mod note;
 mod other;
 mod output;
-mod prompt;
+pub(crate) mod prompt;
 mod server_info;
 mod server_list;
 mod service;
@@ -30,7 +30,6 @@ mod telling;
 mod value;
 
 pub(crate) use cluster::placeholder;
-pub use errors::error_explanations;
 use layout::Layout;
 use lines::Lines;
 pub use names::is_blanked;
@@ -93,7 +92,8 @@ pub(crate) fn read(text: &str, reading: &mut Reading) {
             }
         } else if let Some(block) = block::take(line, from, &mut lines, &recent, &mut lookout) {
             (block.layout.read)(&block, &mut out);
-        } else if !(errors::read(line, &mut out)
+            reading.blocks.push(line.number..=lines.number);
+        } else if !(errors::is_error(line.text)
             || jetstream_report::lone_warning(line, &mut out)
             || other::line(line, &mut out))
         {

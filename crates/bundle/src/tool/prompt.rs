@@ -10,12 +10,12 @@ pub(super) struct Recent<'a> {
 }
 
 /// A call of the tool, without its flags.
-pub(super) struct Command<'a> {
-    pub(super) words: Vec<&'a str>,
+pub(crate) struct Command<'a> {
+    pub(crate) words: Vec<&'a str>,
 }
 
-pub(super) const STREAM: &str = "stream|str|st|s";
-pub(super) const CONSUMER: &str = "consumer|con|cons|obs|c";
+pub(crate) const STREAM: &str = "stream|str|st|s";
+pub(crate) const CONSUMER: &str = "consumer|con|cons|obs|c";
 pub(super) const SERVER: &str = "server|srv|sys|system";
 
 /// Longer lines are prose or data.
@@ -44,7 +44,7 @@ impl<'a> Recent<'a> {
 }
 
 impl<'a> Command<'a> {
-    pub(super) fn parse(line: &'a str) -> Option<Self> {
+    pub(crate) fn parse(line: &'a str) -> Option<Self> {
         const SWITCHES: &str =
             "-a|--all|-r|--raw|-l|--leaders|--trace|--no-select|--no-context|--state|--tlsfirst";
         if line.len() > MAX_COMMAND {
@@ -78,7 +78,7 @@ impl<'a> Command<'a> {
     }
 
     /// Whether it is a command of a group such as [`STREAM`].
-    pub(super) fn is_about(&self, group: &str) -> bool {
+    pub(crate) fn is_about(&self, group: &str) -> bool {
         self.words.first().is_some_and(|word| is_one_of(group, word))
     }
 

@@ -135,20 +135,15 @@ fn an_error_is_trouble_and_its_empty_list_means_nothing() {
         "stream_list",
         r#""error":{"code":503,"err_code":10008,"description":"unavailable"},"streams":[]"#,
     ));
-    assert_eq!((reading.documents.len(), remarks(&reading)), (0, vec![(Trouble, 1)]));
-    assert_eq!(
-        reading.remarks[0].text,
-        "`$JS.API.STREAM.LIST` returned an error: unavailable (`err_code` 10008)."
-    );
+    assert_eq!((reading.documents.len(), remarks(&reading)), (0, vec![]));
+    assert_eq!(reading.errors[0].quote.code, Some(10_008));
 }
 
 #[test]
 fn an_error_by_itself_is_trouble() {
     let reading = read(r#"failed: {"code":400,"err_code":10047,"description":"no storage"}"#);
-    assert_eq!(
-        reading.remarks[0].text,
-        "The JetStream API returned an error: no storage (`err_code` 10047)."
-    );
+    let quote = &reading.errors[0].quote;
+    assert_eq!((quote.text.as_str(), quote.code), ("no storage", Some(10_047)));
 }
 
 #[test]

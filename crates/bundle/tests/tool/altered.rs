@@ -73,33 +73,3 @@ fn storage_that_is_all_reserved_is_trouble() {
     assert_remark(&with_limit("48 MiB"), RemarkKind::Trouble, &["reserve 48 MiB of its 48 MiB"]);
     assert_eq!(read(&with_limit("96 MiB")).remarks, []);
 }
-
-#[test]
-fn errors_of_python_and_java_are_explained() {
-    for (text, meaning) in [
-        (
-            "nats.js.errors.NotFoundError: nats: NotFoundError: code=404 err_code=10059 description='x'",
-            "no such stream",
-        ),
-        ("io.nats.client.JetStreamApiException: consumer not found [10014]", "no such consumer"),
-    ] {
-        assert_remark(text, RemarkKind::Trouble, &[meaning]);
-    }
-    assert_eq!(read("the worker failed [10014]\n").remarks, []);
-}
-
-#[test]
-fn a_quoted_error_shows_no_credentials() {
-    for secret in [
-        "--password hunter2",
-        "--token=hunter2",
-        "--password 'a hunter2 b'",
-        "NATS_PASSWORD=hunter2",
-        "nats://app:hunter2@host",
-        "wss://host?token=hunter2",
-    ] {
-        let text = format!("nats: error: not enabled (10039) {secret} end\n");
-        assert_remark(&text, RemarkKind::Trouble, &["for the account", " end"]);
-        assert!(!read(&text).remarks[0].text.contains("hunter2"), "{secret}");
-    }
-}

@@ -6,6 +6,7 @@ mod altered;
 mod composed;
 mod pasting;
 mod properties;
+mod quoted;
 mod recorded;
 mod remarks;
 mod support;

@@ -202,7 +202,13 @@ fn every_value_equals_that_of_the_json() {
 fn every_text_is_read_in_full_or_named() {
     for (path, text) in all_recorded() {
         let reading = read(&text);
-        assert!(!reading.documents.is_empty() || !reading.remarks.is_empty(), "{}", path.display());
+        assert!(
+            !reading.documents.is_empty()
+                || !reading.remarks.is_empty()
+                || !reading.errors.is_empty(),
+            "{}",
+            path.display()
+        );
         let is_unread = path.ends_with("server-report-connections.txt");
         for remark in reading.remarks {
             let expected = if is_unread {

@@ -7,16 +7,8 @@ use nats_hindsight_bundle::pasted::RemarkKind;
 use crate::support::{assert_has, assert_remark, only, read, recorded};
 
 #[test]
-fn recorded_errors_are_explained() {
-    for (name, parts) in [
-        ("no-leader/stream-report", &["10008", "meta leader", "nats server report jetstream"][..]),
-        ("no-leader/account-info", &["10008"]),
-        ("full/stream-add", &["10027", "max_streams"]),
-        ("full/server-list-without-privileges", &["system account"]),
-        ("full/account-info", &["APP", "2 of 2 streams"]),
-    ] {
-        assert_remark(&recorded(name), RemarkKind::Trouble, parts);
-    }
+fn recorded_limits_and_unread_outputs_are_named() {
+    assert_remark(&recorded("full/account-info"), RemarkKind::Trouble, &["APP", "2 of 2 streams"]);
     assert_remark(&recorded("full/consumer-ls-EVENTS"), RemarkKind::Note, &["nats stream info"]);
     assert_remark(
         &recorded("healthy/server-report-connections"),
@@ -29,17 +21,6 @@ fn recorded_errors_are_explained() {
 fn errors_in_other_forms() {
     for (line, part) in [
         (
-            "could not create Stream: insufficient storage resources available (10047)",
-            "use or reserve",
-        ),
-        ("12:00:01 nats: error: context deadline exceeded, try --help", "No reply came in time"),
-        (
-            "app: nats: API error: code=503 err_code=10023 description=insufficient resources",
-            "storage or memory",
-        ),
-        ("nats: error: something new (10199)", "nats errors lookup 10199"),
-        ("nats.exe: error: nats: no responders available for request", "Nothing subscribes"),
-        (
             "WARNING: No cluster meta leader found. The cluster expects 5 nodes but only 2 responded.",
             "2 of 5",
         ),
@@ -48,20 +29,6 @@ fn errors_in_other_forms() {
     ] {
         assert_remark(line, RemarkKind::Trouble, &[part]);
     }
-}
-
-#[test]
-fn a_quoted_error_is_short_and_has_no_password() {
-    let line = format!(
-        "nats: error: dial nats://kim:p@ss@a:4222,tls://t0ken@b and lee:pw@c {}",
-        "é".repeat(999)
-    );
-    let text = &read(&line).remarks[0].text;
-    assert!(
-        text.contains("dial nats://[REDACTED]@a:4222,tls://[REDACTED]@b and [REDACTED]@c é"),
-        "{text}"
-    );
-    assert!(text.chars().count() < 240, "{text}");
 }
 
 #[test]
@@ -86,14 +53,6 @@ fn numbered(count: usize, line: impl Fn(usize) -> String) -> String {
         writeln!(text, "{}", line(number)).unwrap();
         text
     })
-}
-
-#[test]
-fn an_error_is_listed_once_and_many_are_limited() {
-    assert_eq!(read(&"nats: error: nats: timeout\n".repeat(1_000)).remarks.len(), 1);
-    let many = numbered(1_000, |number| format!("nats: error: stream S{number} is broken"));
-    assert_eq!(read(&many).remarks.len(), 201);
-    assert_remark(&many, RemarkKind::Limit, &["200"]);
 }
 
 #[test]

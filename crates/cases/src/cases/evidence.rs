@@ -43,7 +43,7 @@ pub(super) fn open(all: &[Evidence], zones: &[String], recording: &Recording) ->
         // A quiet case would pass on evidence that is not read.
         let alone = recording::open(source);
         assert!(
-            alone.has_logs() || alone.platform().is_some(),
+            alone.has_logs() || alone.platform().is_some() || !alone.quoted_errors().is_empty(),
             "evidence {number} has neither a server log nor Kubernetes objects; `hindsight inspect` says what a file is"
         );
     }

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use nats_hindsight_bundle::quoted::QuotedError;
+
 use super::input::Input;
 use super::{EpochIndex, Intake};
 use crate::logs::{LogFile, LogZone};
@@ -11,6 +13,7 @@ use crate::platform::Platform;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Attached {
     pub(super) log: Option<Arc<LogFile>>,
+    errors: Vec<QuotedError>,
     /// The zones that the user gave. Each outermost input has all of them.
     zones: Arc<[LogZone]>,
     /// The Kubernetes objects of all inputs.
@@ -18,8 +21,26 @@ pub(super) struct Attached {
 }
 
 impl Attached {
-    pub(super) fn of(log: Option<Arc<LogFile>>) -> Self {
-        Self { log, ..Self::default() }
+    pub(super) fn of(log: Option<Arc<LogFile>>, errors: Vec<QuotedError>) -> Self {
+        Self { log, errors, ..Self::default() }
+    }
+}
+
+/// The errors that one text quotes.
+#[derive(Clone, Copy, Debug)]
+pub struct TextErrors<'a> {
+    /// The file.
+    pub path: &'a str,
+    /// In the order of their lines.
+    pub errors: &'a [QuotedError],
+}
+
+fn add_errors<'a>(inputs: &'a [Input], texts: &mut Vec<TextErrors<'a>>) {
+    for input in inputs {
+        if !input.attached.errors.is_empty() {
+            texts.push(TextErrors { path: &input.path, errors: &input.attached.errors });
+        }
+        add_errors(&input.entries, texts);
     }
 }
 
@@ -38,6 +59,15 @@ fn retain_logs(inputs: &mut [Input], is_kept: &dyn Fn(&str) -> bool) {
 }
 
 impl Intake {
+    /// The texts that quote errors, in the order of their paths.
+    #[doc(hidden)]
+    pub fn quoted_errors(&self) -> Vec<TextErrors<'_>> {
+        let mut texts = Vec::new();
+        add_errors(&self.inputs, &mut texts);
+        texts.sort_by_key(|text| text.path);
+        texts
+    }
+
     /// Forgets the logs in all files but those whose path is kept.
     #[doc(hidden)]
     pub fn retain_logs(&mut self, is_kept: &dyn Fn(&str) -> bool) {

@@ -46,16 +46,20 @@ use crate::order::Order as _;
 use crate::platform::Platform;
 
 pub(crate) use archive::GATHERER;
+#[doc(hidden)]
+pub use attached::TextErrors;
 pub use digest::Inputs;
 pub use error::IntakeError;
 pub use index::EpochIndex;
 pub use input::{FileState, Input, Outcome};
 #[doc(hidden)]
-pub use kinds::RedactionNote;
+pub use kinds::{ErrorFile, RedactionNote};
 pub(crate) use lines::StreamCopies;
 pub use lines::{Decode, OnLine, ReadLine};
 #[doc(hidden)]
 pub use names::ENTRY_SEPARATOR;
+#[doc(hidden)]
+pub use nats_hindsight_bundle::quoted::{Identity, Quote, QuotedError};
 pub use origin::EpochReader;
 pub use problem::{Problem, REPORTED_TROUBLE};
 pub(crate) use saved::FROM_API;

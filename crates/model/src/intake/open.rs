@@ -130,8 +130,19 @@ impl Opening<'_> {
     }
 
     fn add(&mut self, input: &InputSource, within: Option<usize>, found: Found) -> Vec<Waiting> {
-        let Found { kind, outcome, digest, frames, epochs, pieces, log, objects, nested, problems } =
-            found;
+        let Found {
+            kind,
+            outcome,
+            digest,
+            frames,
+            epochs,
+            pieces,
+            log,
+            errors,
+            objects,
+            nested,
+            problems,
+        } = found;
         if outcome.state == FileState::Ignored && !input.explicit && is_litter(&input.name) {
             return Vec::new();
         }
@@ -140,7 +151,7 @@ impl Opening<'_> {
             Some(InputDigest::Begun(_)) | None => true,
         };
         let (path, bytes) = (input.name.clone(), input.size);
-        let attached = Attached::of(log.filter(|_| is_new));
+        let attached = if is_new { Attached::of(log, errors) } else { Attached::default() };
         self.found.inputs.push(ListedInput {
             path,
             digest,

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// Kind of the problem that an input itself reports trouble, such as an error of the JetStream API.
+/// Kind of the problem that an input itself reports trouble, such as a limit that an account has reached.
 pub const REPORTED_TROUBLE: &str = "reported_trouble";
 
 /// A part of an input that could not be used, or that contradicts another part.

@@ -138,6 +138,11 @@ troubles! {
     GatewayTraffic = "gateway_traffic": "Much traffic crosses gateways.";
     NoMetaLeader = "no_meta_leader": "A server is not in contact with a meta leader.";
     AcksDenied = "acks_denied": "Permissions deny acks or pull requests.";
+    RequestFailed = "request_failed": "A quoted error says that a request got no answer.";
+    PullFailed = "pull_failed": "A quoted error says that a pull request got no message.";
+    ConnectFailed = "connect_failed": "A quoted error says that a client cannot reach a server.";
+    StorageRefused = "storage_refused": "A quoted error says that there is too little file storage for a request.";
+    QuotedError = "quoted_error": "A text quotes another error.";
     ConsumerEdit = "consumer_edit": "A consumer was reconfigured or paused.";
     ConsumerDeleted = "consumer_deleted": "A durable consumer was deleted.";
     StreamDeleted = "stream_deleted": "A stream was deleted.";

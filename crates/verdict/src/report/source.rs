@@ -10,7 +10,7 @@ use crate::words::count;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[doc(hidden)]
 pub struct SourceCoverage {
-    /// `epochs`, `logs` or `Kubernetes objects`.
+    /// `epochs`, `logs`, `quoted errors` or `Kubernetes objects`.
     pub name: String,
     /// How much of it there is, such as `3 logs`.
     pub extent: String,
@@ -34,6 +34,15 @@ impl SourceCoverage {
         Self {
             name: "logs".into(),
             extent: count(logs, "log", "logs"),
+            shows_state: false,
+            shows_nats: true,
+        }
+    }
+
+    pub fn of_errors(errors: usize) -> Self {
+        Self {
+            name: "quoted errors".into(),
+            extent: count(errors, "quoted error", "quoted errors"),
             shows_state: false,
             shows_nats: true,
         }

@@ -18,7 +18,7 @@ use crate::logs::{folder, listed, run};
 const MARK: &str = "PLANTED";
 
 /// What a report still says in place of the secrets.
-const KEPT: [&str; 13] = [
+const KEPT: [&str; 10] = [
     "not supported for JetStreamKey: old=[REDACTED], new=[REDACTED]",
     "not supported for Gateway: old=[REDACTED]",
     r#"LeafNode: field "Password": old=[REDACTED]"#,
@@ -27,9 +27,6 @@ const KEPT: [&str; 13] = [
     "store key [REDACTED] is invalid",
     "max_control_line 4096, Buffer len 0 (snip: [REDACTED]",
     "https://h/jwt/A?[REDACTED]",
-    "nats: open [REDACTED]: no such file or directory",
-    r#"invalid port "[REDACTED]" after host"#,
-    r#""err_code=10008". JetStream has no meta leader"#,
     "postgres://[REDACTED]@db/x",
     "https://[REDACTED]@resolver/A",
 ];
@@ -47,6 +44,8 @@ fn no_command_repeats_a_secret_of_a_ticket() {
         "e30.[REDACTED]",
         "job nats://[REDACTED]@h",
         "team-shop",
+        "no such file or directory",
+        "err_code=10008",
         "password=[REDACTED]",
     ]);
 }
@@ -60,6 +59,11 @@ fn a_report_of_0_2_0_loses_its_secrets_and_keeps_its_findings() {
     let outputs = Outputs::of_report(&hindsight().unwrap(), &path).unwrap();
     outputs.assert_lack(MARK);
     outputs.assert_have(&KEPT);
+    outputs.assert_have(&[
+        "nats: open [REDACTED]: no such file or directory",
+        r#"invalid port "[REDACTED]" after host"#,
+        r#""err_code=10008". JetStream has no meta leader"#,
+    ]);
     let again = run(here(), &["analyze", "report-0.2.0.json.zst", "--format", "json"]).report();
     let ids = |report| listed(report, "findings").map(|it| it["id"].clone()).collect::<Vec<_>>();
     assert_eq!(ids(&again), ids(&saved));

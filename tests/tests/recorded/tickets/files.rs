@@ -77,10 +77,10 @@ fn evidence_that_was_not_read_rules_out_an_all_clear() {
 fn an_error_in_the_input_rules_out_an_all_clear() {
     let error = "$ nats stream ls\nnats: error: could not list streams: JetStream system temporarily unavailable (10008)\n";
     let judged = judge(&beside_healthy("terminal.txt", error.as_bytes()));
-    let [problem] = judged.problems("reported_trouble")[..] else { panic!() };
+    let finding = &only_system(&judged).findings[0];
     assert!(
-        problem.text.contains("10008")
-            && problem.where_.as_ref().unwrap().ends_with("terminal.txt:2")
+        finding.details["err_code"] == 10_008
+            && finding.evidence[0].path.ends_with("terminal.txt:2")
     );
     assert!(!is_all_clear(&judged));
 }

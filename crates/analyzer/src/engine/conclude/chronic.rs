@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use nats_hindsight_checks::causes::QUOTED;
+
 use crate::engine::episode::{Episode, Span};
 use crate::internal::{Role, Trouble};
 
@@ -43,7 +45,7 @@ fn was_there(episode: &Episode, start_ms: i64) -> bool {
         && episode.onset.is_none()
         && episode.changes.first().is_some_and(|first| first.severity < episode.worst_severity());
     let was_there = is_first_look || always_repeats || episode.period().by <= start_ms;
-    was_there && !has_risen && clock.is_none()
+    was_there && !has_risen && clock.is_none() && !QUOTED.contains(&episode.trouble())
 }
 
 fn goes_on(episode: &Episode) -> bool {

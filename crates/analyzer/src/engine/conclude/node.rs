@@ -1,5 +1,7 @@
 //! What linking needs of an episode or a trigger: its place in the system, and in time.
 
+use nats_hindsight_checks::causes::QUOTED;
+
 use crate::engine::episode::{Episode, Period, millis};
 use crate::engine::triggers::Trigger;
 use crate::internal::{Relation, Trouble};
@@ -127,6 +129,9 @@ impl<'a> Node<'a> {
     }
 
     pub(super) fn overlaps(&self, other: &Self) -> bool {
+        if QUOTED.contains(&other.trouble) {
+            return self.is_serious();
+        }
         let slack = if self.is_logged() || other.is_logged() { LOGGED_APART_MS } else { 0 };
         let longer =
             |period: Period| Period { until: period.until.saturating_add(slack), ..period };
@@ -145,6 +150,9 @@ impl<'a> Node<'a> {
 
     /// Whether the times allow it to be the cause. With `within_ms`, the effect has to begin that soon after it.
     pub(super) fn may_cause(&self, effect: &Self, within_ms: Option<i64>) -> bool {
+        if QUOTED.contains(&effect.trouble) {
+            return self.is_serious();
+        }
         let is_advice = |node: &Self| node.episode.is_some_and(Episode::is_advice);
         if let Some(within) = within_ms {
             return self.clock() == effect.clock()

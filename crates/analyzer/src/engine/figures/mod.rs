@@ -11,7 +11,7 @@
 //! | `logged` | makes tables from logs, where there is no epoch |
 //! | `topology` | makes the map |
 //!
-//! Nothing here judges, and nothing here changes what a check sees.
+//! Nothing here judges, and nothing here changes what a check sees of an epoch.
 
 mod counts;
 mod flags;
@@ -31,6 +31,7 @@ use std::sync::Arc;
 
 use nats_hindsight_model::clusters::Clusters;
 use nats_hindsight_model::intake::EpochIndex;
+use nats_hindsight_verdict::quoted::{ConsumerState, State};
 use smol_str::SmolStr;
 
 pub(super) use logged::tables_of_logs;
@@ -84,6 +85,22 @@ impl Figures {
             self.history.add(&sample, context);
         }
         self.last = Some((sample, context.epoch));
+    }
+
+    /// What the last sample shows that can narrow the meaning of a quoted error.
+    pub(super) fn state(&self) -> State {
+        let Some((Sample { servers, streams, .. }, _)) = &self.last else {
+            return State::default();
+        };
+        let consumers = streams.all.iter().flat_map(|stream| &stream.consumers);
+        State {
+            file_stores: servers.iter().filter_map(|it| it.file_store.clone()).collect(),
+            memory_stores: servers.iter().filter_map(|it| it.memory_store.clone()).collect(),
+            streams: streams.all.iter().map(|it| it.subject.clone()).collect(),
+            consumers: consumers
+                .map(|it| ConsumerState { subject: it.subject.clone(), values: it.values.clone() })
+                .collect(),
+        }
     }
 
     /// Adds the figures to a report whose findings are final.

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use nats_hindsight_checks::causes::QUOTED;
 use nats_hindsight_model::order::{IntoMap as _, Order as _};
 
 use super::advice::{self, Asset, Passed};
@@ -196,10 +197,14 @@ fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>) -> impl Ord + use<> {
     let specificity = all()
         .map(|it| it.claim.circumstances().meaning.as_ref().map_or(1, |it| it.specificity))
         .max();
+    // Somebody chose to quote an error, so it yields only to a message that names a cause.
+    let is_quoted = all().any(|it| QUOTED.contains(&it.trouble));
     let weight = (
         has_happened,
         severity,
         is_new,
+        specificity > Some(1),
+        is_quoted,
         specificity,
         lasts,
         is_loss,

@@ -1,6 +1,6 @@
 //! The steps of the story. The first is about the event of the headline, and its command only reads.
 
-use nats_hindsight_checks::causes::how_to_revert;
+use nats_hindsight_checks::causes::{QUOTED, how_to_revert};
 
 use super::caveat::Caveat;
 use super::news::leading_change;
@@ -36,6 +36,12 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
             all.splice(own..own, further_steps(lead, end));
         }
         all.extend(over.into_iter().take(STEPS).filter_map(|event| named_step(event, report)));
+    }
+    // Somebody who quotes an error asks what to do about it, however mild it is.
+    if let ([], [lead, ..]) = (serious, mild)
+        && lead.findings().any(|it| QUOTED.contains(&it.trouble))
+    {
+        all.extend(first_steps(lead, report));
     }
     let is_urgent = serious.first().is_some_and(|lead| lead.open);
     for one in report.unproven.iter().take(if is_urgent { 1 } else { STEPS }) {
@@ -143,7 +149,14 @@ fn root_step(event: &Told<'_>) -> Option<Step> {
 
 /// The later steps of what lasts. They may change the system.
 fn further_steps(event: &Told<'_>, end: &str) -> Vec<Step> {
-    let lasting = event.clauses().map(|clause| those(clause, lasts));
+    // Nothing shows that the trouble behind a message is over.
+    let may_last = |it: &Finding| {
+        lasts(it)
+            || (it.closed.is_none()
+                && it.explained_by.is_none()
+                && it.claim.circumstances().meaning.is_some())
+    };
+    let lasting = event.clauses().map(|clause| those(clause, may_last));
     lasting.filter_map(|findings| step(event, &findings, 1, end)).take(1).collect()
 }
 

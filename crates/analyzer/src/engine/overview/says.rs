@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use nats_hindsight_verdict::platform::KUBERNETES;
+use nats_hindsight_verdict::quoted::TEXT;
 
 use super::names::Names;
 use super::steps;
@@ -38,13 +39,14 @@ pub(in crate::engine) fn put_into_words(
 
 /// The replies that facts are from: `varz and jsz of a1 and a3`.
 pub(super) fn sources<'a>(facts: impl Iterator<Item = &'a Evidence>) -> Sentence {
-    let named = |endpoint: &str| match endpoint {
+    let named = |fact: &Evidence| match fact.endpoint.as_str() {
+        TEXT => "a quoted error".to_owned(),
         LOG => "the log".to_owned(),
         KUBERNETES => "the Kubernetes objects".to_owned(),
-        _ => endpoint.to_lowercase(),
+        endpoint => endpoint.to_lowercase(),
     };
     let (endpoints, sources): (BTreeSet<String>, BTreeSet<&str>) =
-        facts.map(|fact| (named(&fact.endpoint), fact.source.as_str())).unzip();
+        facts.map(|fact| (named(fact), fact.source.as_str())).unzip();
     let endpoints: Vec<String> = endpoints.into_iter().collect();
     let is_name = |source: &&str| !source.is_empty() && !Subject::is_stand_in(source);
     let sources: Vec<&str> = sources.into_iter().filter(is_name).collect();

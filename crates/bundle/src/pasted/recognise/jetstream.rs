@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{Context, Outcome, account, add, error, fragment, note, shortened};
 use crate::pasted::found::Found;
-use crate::pasted::json::{Fields, View};
+use crate::pasted::json::{self, Fields, View};
 use crate::reading::{Kind, Node, RemarkKind};
 
 /// Most names in a remark.
@@ -85,6 +85,12 @@ pub(super) fn read(
     if kind.is_some_and(|kind| {
         ["io.nats.jetstream.", "io.nats.server."].iter().any(|prefix| kind.starts_with(prefix))
     }) {
+        if let Some(response) = fields.text("response").and_then(|it| json::parse(&it, view.line()))
+            && let Some(outcome) =
+                error(response.get("error").map(View::Tree), "The JetStream API", found)
+        {
+            return Some(outcome);
+        }
         let text = "This is a NATS advisory or API response that no check reads.";
         return Some(if view.is_open() { Outcome::Unusable } else { note(view, text, found) });
     }

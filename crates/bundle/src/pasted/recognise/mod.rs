@@ -12,6 +12,7 @@ use nats_hindsight_snapshot::secrets::{Content, quotable};
 use super::found::Found;
 use super::json::{self, Fields, View};
 use super::{embedded, others};
+use crate::quoted::Quote;
 use crate::reading::{Document, Kind, Node, Other, RemarkKind};
 
 /// Most levels of objects and lists around a reply that are searched.
@@ -155,6 +156,13 @@ fn note(view: View<'_>, text: &str, found: &mut Found) -> Outcome {
 fn error(view: Option<View<'_>>, who: &str, found: &mut Found) -> Option<Outcome> {
     let view = view.filter(|error| error.is_object())?;
     let error = view.fields();
+    if let Some(code) = error.get("err_code").and_then(|it| u16::try_from(it.count()?).ok())
+        && code > 10_000
+    {
+        let text = shortened(&error.text("description").unwrap_or_default());
+        found.refusal(Quote { text, code: Some(code), line: view.line(), ..Quote::default() });
+        return Some(Outcome::Named);
+    }
     let description = error
         .text("description")
         .map_or_else(String::new, |text| format!(": {}", shortened(&text)));

@@ -2,6 +2,7 @@
 //! what the file is, so one more kind of input is one more row.
 
 mod archive;
+mod errors;
 mod log;
 mod platform;
 mod redaction;
@@ -14,6 +15,8 @@ use std::sync::Arc;
 
 use nats_hindsight_bundle::encoding;
 use nats_hindsight_bundle::platform::Objects;
+use nats_hindsight_bundle::quoted::QuotedError;
+use nats_hindsight_messages::Catalogue;
 use nats_hindsight_snapshot::format::Limits;
 
 use super::archive::Assembled;
@@ -27,6 +30,7 @@ use super::snapshot::Scanned;
 use crate::logs::{Copier, LogFile};
 
 pub(super) use archive::is_large as is_large_archive;
+pub use errors::ErrorFile;
 pub(super) use log::{Folded, Reading};
 pub use redaction::RedactionNote;
 
@@ -67,6 +71,7 @@ static KINDS: &[Kind] = &[
     kind(|it| it.starts_with(b"\x04\x22\x4d\x18"), Open::Unsupported("LZ4 data", UNPACK)),
     kind(|it| it.starts_with(b"MSCF\0\0\0\0"), Open::Unsupported("a CAB archive", UNPACK)),
     kind(is_encrypted, Open::Unsupported("encrypted data", "decrypt it and pass the result")),
+    kind(errors::begins, Open::With(errors::open)),
     kind(redaction::begins, Open::With(redaction::open)),
     kind(encoding::is_text, Open::With(platform::open)),
     kind(log::is_text_with_holes, Open::With(log::open)),
@@ -127,6 +132,7 @@ pub(super) struct Found {
     /// Documents of a text.
     pub(super) pieces: Vec<Piece>,
     pub(super) log: Option<Arc<LogFile>>,
+    pub(super) errors: Vec<QuotedError>,
     pub(super) objects: Option<Objects>,
     /// Files in an archive, which are inputs themselves.
     pub(super) nested: Vec<InputSource>,
@@ -204,6 +210,11 @@ impl<'a> Candidate<'a> {
             }
         }
         Ok(foreign(FileState::Ignored, "a file of an unknown kind", ""))
+    }
+
+    /// The catalogue that quoted errors are looked up in.
+    fn catalogue(&self) -> &'static Catalogue {
+        Catalogue::built_in()
     }
 
     /// Whether the input is small enough to pass over it although it does not look like a recording.

@@ -52,12 +52,20 @@ fn both(first: Found, rest: Found) -> Found {
     let problems =
         first.problems.into_iter().chain(rest.problems.into_iter().filter(|_| is_lost)).collect();
     let kind = if rest.pieces.is_empty() { first.kind } else { rest.kind };
-    Found { kind, outcome, problems, pieces: rest.pieces, log: first.log.or(rest.log), ..first }
+    Found {
+        kind,
+        outcome,
+        problems,
+        pieces: rest.pieces,
+        errors: rest.errors,
+        log: first.log.or(rest.log),
+        ..first
+    }
 }
 
 fn documents(file: &Candidate<'_>, bytes: &[u8]) -> Found {
     let (input, limit) = (file.input, file.limits.max_entry_length);
-    let mut reading = pasted::read(bytes, file.limits);
+    let mut reading = pasted::read_with(bytes, file.limits, &|| file.catalogue());
     if input.size > limit {
         let text = format!(
             "it has more bytes than limit `max_entry_length`, {limit}; the rest is not read"
@@ -74,7 +82,8 @@ fn documents(file: &Candidate<'_>, bytes: &[u8]) -> Found {
     let unread = others.iter().find(|other| other.state == FileState::NotRead);
     let mut problems: Vec<Problem> =
         reading.remarks.iter().filter_map(|it| problem(input, it)).collect();
-    if pieces.is_empty() && said.is_none() && lost.is_none() {
+    let errors = reading.errors;
+    if pieces.is_empty() && errors.is_empty() && said.is_none() && lost.is_none() {
         let nothing = || Outcome::new(FileState::Ignored, NOTHING, "");
         let mut outcome = unread.or(others.first()).cloned().unwrap_or_else(nothing);
         outcome.advice = outcome.advice.or_else(|| input.explicit.then(|| ASK.to_owned()));
@@ -84,7 +93,9 @@ fn documents(file: &Candidate<'_>, bytes: &[u8]) -> Found {
         unread.map(|it| input.problem("input_foreign", format!("a part is not read: {it}"))),
     );
     // Reported trouble is evidence, but a note only says why there is none.
-    let is_read = !pieces.is_empty() || remarks(&[RemarkKind::Trouble]).next().is_some();
+    let is_read = !pieces.is_empty()
+        || !errors.is_empty()
+        || remarks(&[RemarkKind::Trouble]).next().is_some();
     let state = match (is_read, lost.is_some() || unread.is_some()) {
         (true, false) => FileState::Read,
         (true, true) => FileState::PartlyRead,
@@ -94,10 +105,16 @@ fn documents(file: &Candidate<'_>, bytes: &[u8]) -> Found {
     let besides = reading.others.iter().filter(|other| **other != Other::Json);
     let besides = besides.map(|other| format!("not read: {}", outcome_of(*other).what));
     let remarks = said.into_iter().chain(lost).map(|remark| remark.text.clone());
-    let what: Vec<String> = describe(&pieces).into_iter().chain(remarks).chain(besides).collect();
+    let quoted = match errors.len() {
+        0 => None,
+        1 => Some("1 NATS error".to_owned()),
+        count => Some(format!("{count} different NATS errors")),
+    };
+    let what: Vec<String> =
+        describe(&pieces).into_iter().chain(quoted).chain(remarks).chain(besides).collect();
     let outcome = Outcome::new(state, what.join("; "), "");
     let kind = if is_read { "replies" } else { "foreign" };
-    Found { kind, outcome, pieces, problems, ..Found::default() }
+    Found { kind, outcome, pieces, errors, problems, ..Found::default() }
 }
 
 /// What is said of a text that holds something else than replies. Nothing of it is quoted.

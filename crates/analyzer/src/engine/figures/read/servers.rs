@@ -5,6 +5,7 @@ use nats_hindsight_model::census::{self, Census};
 use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::rows::tables::{self, JetStream, jetstream, server};
 use nats_hindsight_model::rows::{Column, Declared, Row, Value};
+use nats_hindsight_verdict::quoted::Store;
 use smol_str::SmolStr;
 
 use crate::report::{Amount, ServerValues, Subject};
@@ -20,6 +21,8 @@ pub(super) const COLUMNS: &[&Declared] = &[
     server::JS_MAX_STORAGE.declared(),
     server::JS_MEMORY.declared(),
     server::JS_MAX_MEMORY.declared(),
+    server::JS_RESERVED_STORAGE.declared(),
+    server::JS_RESERVED_MEMORY.declared(),
     server::JS_META_LEADER.declared(),
 ];
 
@@ -30,6 +33,8 @@ pub(crate) struct Server {
     pub(crate) subject: Subject,
     pub(crate) is_clustered: bool,
     pub(crate) max_pending: Option<u64>,
+    pub(crate) file_store: Option<Store>,
+    pub(crate) memory_store: Option<Store>,
     pub(crate) values: ServerValues,
 }
 
@@ -50,7 +55,26 @@ pub(super) fn read(view: &View<'_>, census: &Census) -> Vec<Server> {
         let rows = Rows([&varz, &statsz].map(|all| all.get(id.as_str()).copied()));
         let leader = jsz.get(id.as_str()).and_then(|row| row.get(jetstream::META_LEADER).ok());
         let leader = leader.or_else(|| rows.get(server::JS_META_LEADER));
+        let store = |used, reserved, limit| {
+            let limit: i64 = rows.get(limit)?;
+            Some(Store {
+                server: process.name.to_string(),
+                used: rows.get(used)?,
+                reserved: rows.get(reserved)?,
+                limit: limit.try_into().ok()?,
+            })
+        };
         Server {
+            file_store: store(
+                server::JS_STORAGE,
+                server::JS_RESERVED_STORAGE,
+                server::JS_MAX_STORAGE,
+            ),
+            memory_store: store(
+                server::JS_MEMORY,
+                server::JS_RESERVED_MEMORY,
+                server::JS_MAX_MEMORY,
+            ),
             id: id.clone(),
             name: process.name.clone(),
             subject: Subject::Server {

@@ -1,0 +1,110 @@
+//! The errors that texts quote as a source of episodes. They have no time, and count for the last epoch.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use nats_hindsight_model::intake::{TextErrors, UNKNOWN_TIME};
+use nats_hindsight_verdict::quoted::{ErrorFinding, OtherFinding, State};
+
+use super::conclude::{Context, Episodes, Source};
+use super::episode::{Episode, Span};
+use super::fold::Fold;
+use crate::check::Check;
+use crate::report::{
+    CheckTotals, EpochRow, Evidence, Moment, Sentence, Severity, SourceCoverage, SystemReport,
+    VerdictRun, digest, fingerprint, rfc3339,
+};
+use crate::verdict::UNKNOWN;
+
+/// The label under which errors are reported unless the input has exactly one system.
+pub(super) const LABEL: &str = "errors";
+
+/// What stands for the epoch of errors alone.
+pub(super) fn moment() -> EpochRow {
+    EpochRow {
+        index: 0,
+        uuid: digest(&[LABEL]),
+        time: rfc3339(UNKNOWN_TIME),
+        time_unknown: true,
+        from: Some(LABEL.to_owned()),
+        collector: String::new(),
+        complete: false,
+        digest: String::new(),
+    }
+}
+
+pub(super) struct Errors<'a> {
+    texts: &'a [TextErrors<'a>],
+    checks: Vec<&'static Check>,
+    state: State,
+    moment: Moment,
+    totals: Vec<CheckTotals>,
+}
+
+impl<'a> Errors<'a> {
+    pub(super) fn new(texts: &'a [TextErrors<'a>], last: &EpochRow, fold: &Fold<'_>) -> Self {
+        Self {
+            texts,
+            checks: fold.options.selected_for_errors(),
+            state: fold.figures.state(),
+            moment: Moment {
+                epoch: last.index,
+                time: last.time.clone(),
+                at: Some(rfc3339(UNKNOWN_TIME)),
+            },
+            totals: Vec::new(),
+        }
+    }
+
+    fn episode(&self, check: &'static Check, found: ErrorFinding) -> Episode {
+        let ErrorFinding { key, subject, severity, claim, details, evidence } = found;
+        let epoch = self.moment.epoch;
+        let earlier = epoch.checked_sub(1).map(|last| VerdictRun(0, last, UNKNOWN));
+        Episode {
+            id: digest(&[&fingerprint(check.code, &subject), &key]),
+            details,
+            evidence: evidence.into_iter().map(|fact| Evidence { epoch, ..fact }).collect(),
+            verdicts: earlier.into_iter().chain([VerdictRun(epoch, epoch, "finding")]).collect(),
+            ..Episode::new(check, subject, Span::at(self.moment.clone()), severity, claim)
+        }
+    }
+}
+
+impl Source for Errors<'_> {
+    fn episodes(&mut self, known: &Episodes) -> Vec<Episode> {
+        let serious = known.all().iter().filter(|it| it.worst_severity() > Severity::Info);
+        let others: Vec<_> = serious
+            .map(|it| OtherFinding {
+                code: it.check.code,
+                subject: &it.subject,
+                trouble: it.trouble(),
+                kind: &it.circumstances().kind,
+            })
+            .collect();
+        let mut episodes = Vec::new();
+        for check in &self.checks {
+            let Some(rule) = check.error_rule() else { continue };
+            let found = catch_unwind(AssertUnwindSafe(|| rule(self.texts, &self.state, &others)));
+            let unknown = usize::from(found.is_err());
+            let found = found.unwrap_or_default();
+            self.totals.push(CheckTotals {
+                code: check.code,
+                subjects: found.len() + unknown,
+                finding: found.len(),
+                unknown,
+                ..CheckTotals::default()
+            });
+            episodes.extend(found.into_iter().map(|it| self.episode(check, it)));
+        }
+        episodes
+    }
+
+    fn describe(&self, report: &mut SystemReport, _: &Context<'_>) {
+        report.checks.extend_from_slice(&self.totals);
+        let coverage = SourceCoverage::of_errors(self.texts.iter().map(|it| it.errors.len()).sum());
+        if report.sources.is_empty() {
+            let part = Sentence::from(coverage.extent.as_str());
+            (report.overview.says, report.overview.parts) = (part.clone(), vec![part]);
+        }
+        report.sources.push(coverage);
+    }
+}

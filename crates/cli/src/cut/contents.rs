@@ -1,10 +1,10 @@
-//! Writes epochs, log lines and Kubernetes objects as one file.
+//! Writes epochs, log lines, quoted errors and Kubernetes objects as one file.
 
 use std::fs::File;
 use std::io::{self, BufWriter, Write as _};
 use std::ops::RangeInclusive;
 
-use nats_hindsight_model::intake::Intake;
+use nats_hindsight_model::intake::{ErrorFile, Intake};
 use nats_hindsight_redact::excerpt::{CopiedLog, LogCopies, write_objects};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
@@ -15,6 +15,7 @@ pub(super) struct Contents {
     pub(super) logs: Vec<LogExcerpt>,
     /// Each as `namespace/name`.
     pub(super) workloads: Vec<String>,
+    pub(super) errors: Vec<ErrorFile>,
 }
 
 /// Some lines of a log.
@@ -26,7 +27,7 @@ pub(super) struct LogExcerpt {
 
 impl Contents {
     pub(super) fn is_empty(&self) -> bool {
-        self.logs.is_empty() && self.workloads.is_empty()
+        self.logs.is_empty() && self.workloads.is_empty() && self.errors.is_empty()
     }
 
     /// Writes a ZIP archive with all epochs of the intake, or a plain recording if there is nothing else.
@@ -57,13 +58,21 @@ impl Contents {
             zip.start_file("kubernetes.json", options)?;
             zip.write_all(&objects)?;
         }
+        for (at, errors) in self.errors.iter().enumerate() {
+            zip.start_file(ErrorFile::name(at), options)?;
+            errors.write(&mut zip)?;
+        }
         zip.finish()?.flush()
     }
 
     /// The counts for the closing message.
     pub(super) fn counts(&self) -> Vec<String> {
         let lines = self.logs.iter().flat_map(|log| &log.lines).map(|it| it.end() - it.start() + 1);
-        let all = [(lines.sum(), "log line"), (self.workloads.len() as u64, "Kubernetes workload")];
+        let all = [
+            (lines.sum(), "log line"),
+            (self.workloads.len() as u64, "Kubernetes workload"),
+            (self.errors.iter().map(|it| it.quotes.len() as u64).sum(), "quoted error"),
+        ];
         let present = all.into_iter().filter(|(count, _)| *count > 0);
         present
             .map(|(count, what)| format!("{count} {what}{}", if count == 1 { "" } else { "s" }))

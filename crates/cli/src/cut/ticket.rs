@@ -1,4 +1,4 @@
-//! Cuts an input that has logs or Kubernetes objects.
+//! Cuts an input that has logs, quoted errors or Kubernetes objects.
 //!
 //! The epochs are chosen first, beside all other evidence. Then ever smaller drafts are written and analysed, so
 //! nothing here has to know which lines or objects a check reads.
@@ -15,7 +15,7 @@ use nats_hindsight_analyzer::report::{Finding, Report};
 use nats_hindsight_analyzer::survey;
 use nats_hindsight_analyzer::words::first_of;
 use nats_hindsight_files::{NewFile, NewFolder};
-use nats_hindsight_model::intake::{self, EpochIndex, Intake, Source};
+use nats_hindsight_model::intake::{self, EpochIndex, ErrorFile, Intake, Source};
 use nats_hindsight_model::logs::SystemLogs;
 use nats_hindsight_redact::excerpt::{CopiedLog, LogCopies};
 use nats_hindsight_settings::range::Range;
@@ -162,6 +162,7 @@ impl<'a> Cutter<'a> {
         let mut contents = Contents {
             logs: self.excerpts(Period::ALL)?,
             workloads: joined_workloads(wanted.report),
+            errors: self.error_files(),
         };
         let fullest = self.verified_draft(&contents, wanted)?.report;
         let mut expected = wanted.compare(&fullest).kept;
@@ -195,11 +196,26 @@ impl<'a> Cutter<'a> {
         {
             contents.workloads.clear();
         }
+        if !contents.errors.is_empty()
+            && suffices(&Contents { errors: Vec::new(), ..contents.clone() })?
+        {
+            contents.errors.clear();
+        }
         if self.args.finding.is_some() {
             minimise(&mut contents, |it| &mut it.logs, suffices)?;
             minimise(&mut contents, |it| &mut it.workloads, suffices)?;
+            minimise(&mut contents, |it| &mut it.errors, suffices)?;
         }
         Ok(contents)
+    }
+
+    fn error_files(&self) -> Vec<ErrorFile> {
+        let texts = self.intake.quoted_errors().into_iter();
+        texts
+            .map(|text| ErrorFile {
+                quotes: text.errors.iter().map(|it| it.quote.clone()).collect(),
+            })
+            .collect()
     }
 
     fn excerpts(&self, period: Period) -> Result<Vec<LogExcerpt>, CliError> {

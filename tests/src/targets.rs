@@ -160,6 +160,11 @@ fn decode_everywhere(reply: &Reply<'_>) {
 pub fn pasted(bytes: &[u8]) {
     let [once, again] = [(); 2].map(|()| nats_hindsight_bundle::pasted::read(bytes, &limits()));
     assert_eq!((&once.documents, &once.remarks), (&again.documents, &again.remarks));
+    assert_eq!(once.errors, again.errors);
+    for error in &once.errors {
+        assert!((1..=bytes.len()).contains(&(error.quote.line as usize)), "{error:?}");
+        assert!(error.quote.text.len() <= nats_hindsight_bundle::quoted::MAX_QUOTE, "{error:?}");
+    }
     for document in &once.documents {
         assert!((1..=bytes.len()).contains(&(document.line as usize)), "{document:?}");
         let json = document.tree().map_or_else(|| "null".to_owned(), |tree| tree.to_json());

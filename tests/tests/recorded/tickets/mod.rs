@@ -4,6 +4,7 @@
 
 mod damaged;
 mod epochs;
+mod errors;
 mod files;
 mod moments;
 mod tool;

@@ -144,7 +144,8 @@ pub(super) fn code(lower: &str) -> Option<Code> {
         return None;
     }
     let has_topic = TOPICS.iter().any(|it| lower.contains(it));
-    let is_error = has_error_word(lower) || lower.contains("description");
+    let is_error =
+        has_error_word(lower) || lower.contains("description") || lower.contains("err_code=");
     lower.rmatch_indices("10").find_map(|(at, _)| {
         let range = at..at + 5;
         let value =

@@ -61,7 +61,7 @@ pub(crate) fn run(
     color: Color,
 ) -> Result<ExitCode, CliError> {
     let mut options = loader.options(args.config.as_deref(), &args.set)?;
-    let intake = sources::open(&args.sources)?;
+    let intake = sources::open(&args.sources, loader.rules().messages())?;
     if intake.epochs.is_empty() {
         print_message("error", sources::without_epochs(&intake));
         return Ok(ExitCode::from(3));

@@ -8,10 +8,11 @@ use clap_complete::Shell;
 
 use crate::advise::AdviseArgs;
 use crate::analyze::AnalyzeArgs;
-use crate::checks::{ChecksArgs, ExplainArgs};
+use crate::checks::ChecksArgs;
 use crate::collect::CollectArgs;
 use crate::cut::CutArgs;
 use crate::diff::DiffArgs;
+use crate::explain::ExplainArgs;
 use crate::export::ExportArgs;
 use crate::gate::GateArgs;
 use crate::inspect::InspectArgs;
@@ -96,7 +97,7 @@ pub(crate) enum Command {
     Test(TestArgs),
     /// List all checks.
     Checks(ChecksArgs),
-    /// Explain a check: what it means, why it matters, and what to do.
+    /// Explain a check, an error code or a message: what it means, and what to do.
     Explain(ExplainArgs),
     /// Print the built-in nats-server release data, to edit and use with --releases.
     Releases,

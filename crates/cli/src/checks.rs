@@ -1,4 +1,4 @@
-//! `hindsight checks` and `hindsight explain`.
+//! `hindsight checks`.
 
 use std::process::ExitCode;
 
@@ -6,8 +6,7 @@ use clap::{Args, ValueEnum};
 use nats_hindsight_analyzer::check::Check;
 use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::{aliases, listing};
-use nats_hindsight_render::{json, page};
-use nats_hindsight_settings::names;
+use nats_hindsight_render::json;
 
 use crate::error::CliError;
 use crate::output::print_plain;
@@ -16,12 +15,6 @@ const CHECKS_EXAMPLES: &str = "\
 Examples:
   hindsight checks
   hindsight checks --format json | jq '.[].code'";
-
-const EXPLAIN_EXAMPLES: &str = "\
-Examples:
-  hindsight explain SERVER_002
-  hindsight explain server-version-mismatch
-  hindsight explain nats-audit:SERVER_008";
 
 #[derive(Debug, Args)]
 #[command(after_help = CHECKS_EXAMPLES)]
@@ -38,14 +31,6 @@ enum Format {
     Text,
     /// For programs.
     Json,
-}
-
-#[derive(Debug, Args)]
-#[command(after_help = EXPLAIN_EXAMPLES)]
-pub(crate) struct ExplainArgs {
-    /// Code or slug of the check, or a code of `nats audit analyze`.
-    #[arg(value_name = "CODE|SLUG")]
-    check: String,
 }
 
 /// Lists all checks.
@@ -79,12 +64,4 @@ fn table(checks: &[&'static Check]) -> String {
         ])
     });
     std::iter::once(head).chain(rows).collect()
-}
-
-/// Prints the pages of the checks that a name stands for.
-pub(crate) fn explain(args: &ExplainArgs, rules: &Rules) -> Result<ExitCode, CliError> {
-    let checks = names::checks_in(rules, &args.check).map_err(CliError::Usage)?;
-    let pages: Vec<String> = checks.iter().map(|check| page::check(check)).collect();
-    print_plain(&pages.join("\n"))?;
-    Ok(ExitCode::SUCCESS)
 }

@@ -94,7 +94,7 @@ pub(crate) fn run(args: &ExportArgs, mut loader: Loader) -> Result<ExitCode, Cli
     let mut judging = loader.options(args.config.as_deref(), &[])?;
     let failed = results::failed(out);
     interrupt::discard_output_on_signal()?;
-    let mut intake = sources::open(&args.sources)?;
+    let mut intake = sources::open(&args.sources, loader.rules().messages())?;
     let range = args.selection.keep_system(&mut intake)?;
     (judging.from, judging.to) = (range.from, range.to);
     // Without the other systems, a label such as `prod (2)` would lose its number.

@@ -46,7 +46,7 @@ enum Format {
 
 /// Surveys the recordings.
 pub(crate) fn run(args: &InspectArgs, rules: &Rules, color: Color) -> Result<ExitCode, CliError> {
-    let mut intake = sources::open(&args.sources)?;
+    let mut intake = sources::open(&args.sources, rules.messages())?;
     args.selection.keep(&mut intake)?;
     let survey = {
         let progress = Progress::count("looking");

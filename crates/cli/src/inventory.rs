@@ -9,6 +9,7 @@ use clap::Args;
 use nats_hindsight_analyzer::engine;
 use nats_hindsight_export::table::{Row, Value};
 use nats_hindsight_export::{Options, list, read};
+use nats_hindsight_messages::Messages;
 use nats_hindsight_model::intake::{EpochIndex, Intake};
 
 use crate::error::{CliError, print_message};
@@ -45,7 +46,7 @@ struct Shown {
 }
 
 pub(crate) fn run(args: &InventoryArgs) -> Result<ExitCode, CliError> {
-    let mut intake = sources::open(&args.sources)?;
+    let mut intake = sources::open(&args.sources, Messages::default())?;
     args.selection.keep(&mut intake)?;
     let (_, systems) = engine::systems(&intake, None)?;
     let last = match systems.as_slice() {

@@ -13,6 +13,7 @@ mod completions;
 mod cut;
 mod diff;
 mod error;
+mod explain;
 mod export;
 mod finding_id;
 mod gate;
@@ -122,7 +123,7 @@ fn run(cli: Cli) -> Result<ExitCode, CliError> {
         Command::Query { arguments } => query::run(arguments, cli.own_checks),
         Command::Test(args) => test::run(&args, loader, cli.own_checks.as_deref()),
         Command::Checks(args) => checks::list(&args, loader.rules()),
-        Command::Explain(args) => checks::explain(&args, loader.rules()),
+        Command::Explain(args) => explain::run(&args, loader.rules()),
         Command::Releases => output::print_plain(releases::BUILT_IN).map(|()| ExitCode::SUCCESS),
         Command::Completions { shell } => completions::write(shell, loader.rules(), Cli::command()),
         Command::Man(args) => manual::write(&args, Cli::command()),

@@ -118,7 +118,7 @@ impl Table {
 /// Prints the table of each system that has data for it.
 pub(crate) fn run(args: &ShowArgs, mut loader: Loader, color: Color) -> Result<ExitCode, CliError> {
     let mut options = loader.options(args.config.as_deref(), &args.set)?;
-    let intake = sources::open(&args.sources)?;
+    let intake = sources::open(&args.sources, loader.rules().messages())?;
     if intake.epochs.is_empty() && !intake.has_logs() {
         print_message("error", sources::without_epochs(&intake));
         return Ok(ExitCode::from(3));

@@ -5,6 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, IsTerminal as _, Read as _};
 
 use clap::Args;
+use nats_hindsight_messages::Messages;
 use nats_hindsight_model::intake::{self, Intake, IntakeError, Source};
 use nats_hindsight_model::logs::LogZone;
 use nats_hindsight_snapshot::format::Limits;
@@ -53,19 +54,17 @@ pub(crate) fn limits(args: &SourceArgs) -> Result<Limits, CliError> {
 }
 
 /// Opens all paths. `-` is standard input.
-pub(crate) fn open(args: &SourceArgs) -> Result<Intake, CliError> {
-    let mut intake = open_within(&args.paths, &limits(args)?)?;
+pub(crate) fn open(args: &SourceArgs, messages: Messages) -> Result<Intake, CliError> {
+    let limits = limits(args)?;
+    let mut intake = open_sources(&named(&args.paths, &limits)?, &limits, messages)?;
     intake.set_log_zones(&args.log_zone);
     Ok(intake)
 }
 
 /// Opens paths with the usual limits.
 pub(crate) fn open_paths(paths: &[OsString]) -> Result<Intake, CliError> {
-    open_within(paths, &Limits::default())
-}
-
-fn open_within(paths: &[OsString], limits: &Limits) -> Result<Intake, CliError> {
-    open_sources(&named(paths, limits)?, limits)
+    let limits = Limits::default();
+    open_sources(&named(paths, &limits)?, &limits, Messages::default())
 }
 
 /// The sources that paths name. Standard input is read here.
@@ -109,9 +108,13 @@ fn hold_pipe(source: Source, limits: &Limits) -> Result<Source, IntakeError> {
 }
 
 /// Opens sources as recordings.
-pub(crate) fn open_sources(sources: &[Source], limits: &Limits) -> Result<Intake, CliError> {
+pub(crate) fn open_sources(
+    sources: &[Source],
+    limits: &Limits,
+    messages: Messages,
+) -> Result<Intake, CliError> {
     let progress = Progress::bytes("reading");
-    Ok(intake::open(sources, limits, &|done, total| progress.show(done, total))?)
+    Ok(intake::open_with(sources, limits, messages, &|done, total| progress.show(done, total))?)
 }
 
 /// The message if there is no epoch. `found` is the number of inputs and problems.

@@ -55,7 +55,7 @@ fn duration(text: &str) -> Result<SignedDuration, String> {
 
 pub(crate) fn run(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, CliError> {
     let options = loader.options(args.config.as_deref(), &[])?;
-    let intake = sources::open(&args.sources)?;
+    let intake = sources::open(&args.sources, loader.rules().messages())?;
     if intake.epochs.is_empty() && !intake.has_logs() && intake.platform().is_none() {
         print_message("error", sources::no_epoch(intake.inputs.len() + intake.problems.len()));
         return Ok(ExitCode::from(3));

@@ -162,3 +162,34 @@ fn complete(entry: &mut Entry, families: &[Family]) -> Result<(), String> {
     }
     entry.steps.iter().chain([&entry.says]).try_for_each(|template| check_template(template))
 }
+
+/// The catalogue of a run. The default is the built-in one, which is not read until it is needed.
+#[derive(Clone, Copy, Default)]
+pub struct Messages(Option<&'static Catalogue>);
+
+impl Messages {
+    pub fn get(self) -> &'static Catalogue {
+        self.0.unwrap_or_else(Catalogue::built_in)
+    }
+}
+
+/// Like own checks, it stays in memory until the process ends.
+impl From<Catalogue> for Messages {
+    fn from(catalogue: Catalogue) -> Self {
+        Self(Some(Box::leak(Box::new(catalogue))))
+    }
+}
+
+impl PartialEq for Messages {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.map(std::ptr::from_ref) == other.0.map(std::ptr::from_ref)
+    }
+}
+
+impl Eq for Messages {}
+
+impl std::fmt::Debug for Messages {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.write_str(if self.0.is_some() { "own messages" } else { "built-in messages" })
+    }
+}

@@ -41,7 +41,15 @@ impl Catalogue {
         let cause = all.into_iter().max_by_key(|found| found.entry.specificity);
         let own = if setting == Setting::ServerLog { text } else { &text[operation.range.clone()] };
         let mut explanation = Explanation { text, operation, cause, asset: Asset::default() };
-        let found = Asset::named_in(own);
+        let mut found = Asset::named_in(own);
+        // A few messages have `'ACCOUNT > CONSUMER'` or `'ACCOUNT > SUBJECT'`.
+        if found.consumer.is_empty()
+            && [Field::Consumer, Field::Subject]
+                .iter()
+                .any(|field| explanation.value(*field) == Some(found.stream))
+        {
+            found.stream = "";
+        }
         explanation.asset = Asset {
             account: explanation.value(Field::Account).unwrap_or(found.account),
             stream: explanation.value(Field::Stream).unwrap_or(found.stream),

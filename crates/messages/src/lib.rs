@@ -14,7 +14,7 @@ mod search;
 mod tests;
 
 pub use asset::Asset;
-pub use catalogue::{Catalogue, CatalogueError, DataFile};
+pub use catalogue::{Catalogue, CatalogueError, DataFile, Messages};
 pub use entry::{Entry, Family, Severity, Specificity};
 pub use explanation::{Explanation, Part};
 pub use form::{Field, Value};

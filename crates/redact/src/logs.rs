@@ -15,7 +15,7 @@ use jiff::tz::Offset;
 use nats_hindsight_bundle::log::{Level, Line, Origin, Stamp};
 use nats_hindsight_files::NewFolder;
 use nats_hindsight_model::intake::ENTRY_SEPARATOR;
-use nats_hindsight_model::logs::{Copier, OnLine, pieces, redacted_stack_line};
+use nats_hindsight_model::logs::{Copier, OnLine, is_only_a_time, pieces, redacted_stack_line};
 use nats_hindsight_model::rows::Holds;
 use smol_str::SmolStr;
 
@@ -86,7 +86,7 @@ impl LogCopy<'_> {
             return naming.count_dropped_line();
         }
         let mut message = String::new();
-        let is_debug = line.level.is_some_and(|level| level < Level::Info);
+        let is_debug = is_only_a_time(line);
         let mut add = |holds: Option<Holds>, text: &str| naming.append(holds, text, &mut message);
         if let Some(frame) = frame(line) {
             message = frame;

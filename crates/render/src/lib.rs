@@ -11,6 +11,8 @@ pub mod jsonl;
 pub mod junit;
 mod logs;
 pub mod markdown;
+#[doc(hidden)]
+pub mod message;
 pub mod not_seen;
 mod overview;
 pub mod page;

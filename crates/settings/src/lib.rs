@@ -13,6 +13,7 @@ pub mod file;
 pub mod folder;
 mod loader;
 mod lookalike;
+mod messages;
 pub mod names;
 pub mod own;
 #[doc(hidden)]

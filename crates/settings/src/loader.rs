@@ -10,7 +10,7 @@ use nats_hindsight_analyzer::releases::Releases;
 use nats_hindsight_analyzer::report::ConfigUsed;
 
 use crate::file::TomlFile;
-use crate::{ConfigFile, SettingsError, own, settings_with};
+use crate::{ConfigFile, SettingsError, messages, own, settings_with};
 
 /// Collects the rules of a run from folders of own checks and from a configuration. It begins with
 /// the built-in checks, and changes nothing outside itself.
@@ -42,6 +42,11 @@ impl Loader {
             let found = own::each(folder, &mut |declared, class| {
                 rules.declare_as(declared, class).map(|_| ())
             })?;
+            let files = self.files.iter().chain(&found.files);
+            messages::add(
+                &files.filter(|path| messages::is_file_of_messages(path)).collect::<Vec<_>>(),
+                &mut rules,
+            )?;
             self.rules = rules;
             self.files.extend(found.files);
             if let Some(note) = self.note {

@@ -13,6 +13,7 @@ use toml::de::DeTable;
 
 use crate::excerpt::ConfigError;
 use crate::file::TomlFile;
+use crate::messages::is_file_of_messages;
 use crate::{SettingsError, folder};
 
 /// Keys by which a check is recognized in a file of any name.
@@ -65,7 +66,7 @@ pub(crate) fn each(
     declare: &mut dyn FnMut(&Declaration, &Classification) -> Result<(), Mistake>,
 ) -> Result<Found, SettingsError> {
     let mut found = find(folder).map_err(unreadable(folder))?;
-    for path in &found.files {
+    for path in found.files.iter().filter(|path| !is_file_of_messages(path)) {
         let file = TomlFile::read(path).map_err(unreadable(path))?;
         let declared: Declaration = file.parse_without(Classification::KEYS)?;
         if let Some(Mistake { field, why, .. }) = declared.tolerated() {
@@ -104,7 +105,7 @@ fn find(top: &Path) -> io::Result<Found> {
     Ok(found)
 }
 
-fn unreadable(path: &Path) -> impl Fn(io::Error) -> SettingsError {
+pub(crate) fn unreadable(path: &Path) -> impl Fn(io::Error) -> SettingsError {
     move |source| SettingsError::Own { path: path.display().to_string(), source }
 }
 

@@ -14,11 +14,12 @@ use nats_hindsight_render::page;
 use nats_hindsight_testkit::workspace_root;
 use nats_hindsight_tests::parity;
 
-use crate::{Outcome, cause_page, log_page, table_page};
+use crate::{Outcome, cause_page, log_page, messages, table_page};
 
 /// Folders with generated files only.
 const CHECKS: &str = "checks";
 const TABLES: &str = "tables";
+const MESSAGES: &str = "messages";
 
 /// Write the generated pages and schemas in `docs/`
 #[derive(Args)]
@@ -44,6 +45,7 @@ impl Docs {
         }
         fs::create_dir_all(folder.join(CHECKS))?;
         fs::create_dir_all(folder.join(TABLES))?;
+        fs::create_dir_all(folder.join(MESSAGES))?;
         for path in stale {
             match path.strip_prefix(&folder).ok().and_then(|name| wanted.get(name)) {
                 Some(text) => fs::write(&path, text)?,
@@ -69,6 +71,9 @@ fn generated() -> Result<BTreeMap<PathBuf, String>, serde_json::Error> {
         files.insert(tables.join(format!("{}.md", table.name())), table_page::of(table, &checks));
     }
     files.insert(tables.join("README.md"), table_page::index());
+    for (name, page) in messages::pages::all() {
+        files.insert(Path::new(MESSAGES).join(name), page);
+    }
     files.insert("causes.md".into(), cause_page::page());
     files.insert("log-lines.md".into(), log_page::page());
     files.insert("nats-audit.md".into(), parity::page::page());
@@ -86,7 +91,7 @@ fn stale(folder: &Path, wanted: &BTreeMap<PathBuf, String>) -> io::Result<Vec<Pa
         .filter(|(path, text)| fs::read_to_string(path).ok().as_ref() != Some(text))
         .map(|(path, _)| path)
         .collect();
-    for generated in [CHECKS, TABLES].iter().filter(|name| folder.join(name).is_dir()) {
+    for generated in [CHECKS, TABLES, MESSAGES].iter().filter(|name| folder.join(name).is_dir()) {
         for entry in fs::read_dir(folder.join(generated))? {
             let entry = entry?;
             if !wanted.contains_key(&Path::new(generated).join(entry.file_name())) {
@@ -110,6 +115,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         fs::create_dir(folder.path().join("checks")).unwrap();
         fs::create_dir(folder.path().join("tables")).unwrap();
+        fs::create_dir(folder.path().join("messages")).unwrap();
         assert_eq!(stale(folder.path(), &wanted).unwrap().len(), wanted.len());
         for (name, text) in &wanted {
             fs::write(folder.path().join(name), text).unwrap();

@@ -6,7 +6,8 @@ const HEAD: &str = "<!-- Made by `cargo xtask docs`. -->
 
 # Log lines
 
-The kinds of line that Hindsight knows in [server logs](logs.md). Their words are matched at the start of the message, behind the
+The kinds of line that checks follow over time in [server logs](logs.md); the [catalogue of messages](messages/README.md) explains all others.
+Their words are matched at the start of the message, behind the
 connection or Raft group that it is about; `…` is any text. *Normal* says whether a healthy system logs them, and *at restarts* means while
 a server or one of its peers starts or shuts down.
 

@@ -9,6 +9,7 @@ mod docs;
 mod drill;
 mod load;
 mod log_page;
+mod messages;
 mod mutants;
 mod new_check;
 mod picture;
@@ -52,6 +53,7 @@ enum Task {
     RecordOutcomes(record_outcomes::RecordOutcomes),
     NewCheck(new_check::NewCheck),
     Docs(docs::Docs),
+    Messages(messages::Messages),
     Dist(dist::Dist),
     Release(release::Release),
     Load(load::Load),
@@ -72,6 +74,7 @@ fn main() -> ExitCode {
         Task::RecordOutcomes(task) => task.run(),
         Task::NewCheck(task) => task.run(),
         Task::Docs(task) => task.run(),
+        Task::Messages(task) => task.run(),
         Task::Dist(task) => task.run(),
         Task::Release(task) => task.run(),
         Task::Load(task) => task.run(),

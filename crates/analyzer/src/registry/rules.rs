@@ -2,6 +2,7 @@
 
 use nats_hindsight_checks::FAMILIES;
 use nats_hindsight_checks::own::{self, Classification, Declaration, Mistake};
+use nats_hindsight_messages::Messages;
 use nats_hindsight_snapshot::hex;
 use nats_hindsight_verdict::suggest::nearest;
 use sha2::{Digest, Sha256};
@@ -17,6 +18,7 @@ use crate::check::{Check, Scan};
 pub struct Rules {
     /// Sorted by code.
     checks: Vec<&'static Check>,
+    messages: Messages,
 }
 
 impl Default for Rules {
@@ -24,7 +26,7 @@ impl Default for Rules {
         let mut checks: Vec<_> =
             FAMILIES.iter().flat_map(|family| family.iter().copied()).collect();
         checks.sort_by_key(|check| check.code);
-        Self { checks }
+        Self { checks, messages: Messages::default() }
     }
 }
 
@@ -77,6 +79,17 @@ impl Rules {
             Ok(at) => self.checks[at] = check,
             Err(at) => self.checks.insert(at, check),
         }
+    }
+
+    /// The catalogue of messages that inputs are to be opened with.
+    #[doc(hidden)]
+    pub const fn messages(&self) -> Messages {
+        self.messages
+    }
+
+    #[doc(hidden)]
+    pub const fn set_messages(&mut self, messages: Messages) {
+        self.messages = messages;
     }
 
     /// All checks, sorted by code.

@@ -2,13 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use nats_hindsight_messages::Specificity;
 use nats_hindsight_model::logs::{Burst, Kind, Scene, Server};
 
 use super::kit::{
     AWAY, MINUTE, Restarts, asset, asset_in_words, duration, error, first, happened, is_leaving,
     quotes, read_before, repeated, seat, until,
 };
+use super::messages::{advised, with_cause};
 use super::meta;
+use crate::explained;
 use crate::internal::Relation;
 use crate::kit::YOUNG;
 use crate::report::{Sentence, Severity};
@@ -18,6 +21,15 @@ use crate::verdict::{Claim, Command, Episode, Hearing, Phrase, Verb};
 fn failed<'a>(server: &'a Server, class: &'a str) -> impl Iterator<Item = &'a Burst> {
     let all = server.bursts(Kind::HealthFailed).iter();
     all.filter(move |burst| burst.class == class && !is_leaving(server, burst))
+}
+
+/// Whether the error of a burst is one that neither a restart explains nor time cures.
+fn will_not_pass(burst: &Burst) -> bool {
+    with_cause(burst).is_some_and(|known| {
+        known.advice().specificity == Specificity::Cause
+            && !known.advice().at_restarts
+            && explained::severity(&known) > Some(Severity::Info)
+    })
 }
 
 /// `SERVER_014`.
@@ -139,11 +151,15 @@ fn broken(server: &Server, bursts: &[&Burst]) -> Episode {
         .iter()
         .find(is_restored)
         .filter(|_| assets.len() == 1);
-    let episode =
-        Episode::new(seat(server), ("broken", Severity::Critical), claim, burst.first.time)
-            .lasting(burst.last().time, None)
-            .quoting(bursts.iter().flat_map(|burst| quotes("not recovered", server, burst)))
-            .explaining(burst.kind == Kind::NotRecovered);
+    let episode = Episode::new(
+        seat(server),
+        ("broken", Severity::Critical),
+        advised(claim, burst),
+        burst.first.time,
+    )
+    .lasting(burst.last().time, None)
+    .quoting(bursts.iter().flat_map(|burst| quotes("not recovered", server, burst)))
+    .explaining(burst.kind == Kind::NotRecovered);
     until(episode, server, cure.map(|cure| ("restored", cure)))
 }
 
@@ -155,7 +171,7 @@ fn behind(server: &Server, burst: &Burst, out: &Hearing<'_>) -> Episode {
     let seen = cure
         .filter(|_| burst.about.account.is_empty())
         .map_or(burst.last().time, |cure| cure.first.time);
-    let severity = if seen - burst.first.time >= out.micros(&LASTING) {
+    let severity = if seen - burst.first.time >= out.micros(&LASTING) || will_not_pass(burst) {
         Severity::Warning
     } else {
         Severity::Info
@@ -163,8 +179,12 @@ fn behind(server: &Server, burst: &Burst, out: &Hearing<'_>) -> Episode {
     let step = Phrase::from("check the disk and the routes of ").subject();
     let what = Phrase::from("behind with its replica of ")
         .sentence(&asset_in_words(&burst.about, "a Raft group"));
-    let claim =
-        Claim::new(Verb::BE, what, step).together("behind with replicas").detail(error(burst));
+    let detail = match (burst.kind, with_cause(burst)) {
+        (Kind::HealthFailed, Some(known)) => Phrase::default().sentence(&explained::says(&known)),
+        (Kind::HealthFailed, None) => "its health check fails".into(),
+        _ => error(burst),
+    };
+    let claim = Claim::new(Verb::BE, what, step).together("behind with replicas").detail(detail);
     happened((server, burst), seat(server), ("behind", severity), claim)
         .lasting(seen, cure.map(|cure| cure.first.time))
         .quoting(cure.map(|cure| first("caught up", server, cure)))
@@ -233,7 +253,9 @@ pub(crate) fn sources(scene: &Scene, out: &mut Hearing<'_>) {
         episode.is_vague = !is_named;
         out.tell(
             episode
-                .if_enough(burst.duration() >= MINUTE || is_missing || !is_routine)
+                .if_enough(
+                    burst.duration() >= MINUTE || is_missing || will_not_pass(burst) || !is_routine,
+                )
                 .explaining(is_named),
         );
     }

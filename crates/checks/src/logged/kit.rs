@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use nats_hindsight_model::logs::{About, Burst, Kind, Link, SECOND, Scene, Server};
 use smol_str::SmolStr;
 
+use super::messages::advised;
 use crate::report::{Sentence, Severity, Subject};
 use crate::subjects;
 use crate::verdict::{Claim, Episode, Phrase, Quote};
@@ -150,7 +151,7 @@ pub(super) fn happened(
     claim: Claim,
 ) -> Episode {
     let last = burst.last().time;
-    Episode::new(subject, grade, claim, burst.first.time)
+    Episode::new(subject, grade, advised(claim, burst), burst.first.time)
         .lasting(last, (server.to >= last + MINUTE).then_some(last))
         .quoting(quotes(burst.kind.entry().name, server, burst))
         .detail("lines", burst.count)

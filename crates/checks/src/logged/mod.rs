@@ -9,6 +9,7 @@
 //! | `links` | routes, gateways and leaf nodes |
 //! | `clients`, `stalls` | slow consumers, rejected clients, and handling that takes seconds |
 //! | `health`, `storage` | JetStream on one server: failed health checks, full and damaged stores |
+//! | `messages` | all other warnings and errors, by the catalogue of messages |
 //!
 //! `ends` and `peers` find out how a process ended and who is behind an address, and `kit` has what all rules share.
 //! Silence proves nothing: a server writes no heartbeat, and the log of a killed one ends like that of an idle one.
@@ -22,6 +23,7 @@ mod ends;
 pub(crate) mod health;
 pub(crate) mod kit;
 pub(crate) mod links;
+pub(crate) mod messages;
 pub(crate) mod meta;
 mod peers;
 pub(crate) mod quorum;

@@ -4,6 +4,7 @@ use nats_hindsight_model::logs::{Burst, Kind, Scene, Server};
 
 use super::ends::refusal;
 use super::kit::{duration, error, first, happened, quotes, seat, until};
+use super::messages::advised;
 use crate::report::Severity;
 use crate::server::server_001_connection_readiness_failure::STARTING;
 use crate::verdict::{Claim, Episode, Hearing, Phrase, Verb};
@@ -49,10 +50,15 @@ fn start(server: &Server, attempts: &[&Burst]) -> Episode {
                 .text(" before its start failed"),
         );
     let severity = if cure.is_some() { Severity::Warning } else { Severity::Critical };
-    let episode = Episode::new(seat(server), ("start", severity), claim, attempts[0].first.time)
-        .lasting(last.last().time, None)
-        .quoting(attempts.iter().rev().flat_map(|burst| quotes("error", server, burst)))
-        .detail("attempts", attempts.len());
+    let episode = Episode::new(
+        seat(server),
+        ("start", severity),
+        advised(claim, last),
+        attempts[0].first.time,
+    )
+    .lasting(last.last().time, None)
+    .quoting(attempts.iter().rev().flat_map(|burst| quotes("error", server, burst)))
+    .detail("attempts", attempts.len());
     until(episode, server, cure.map(|ready| ("ready", ready)))
 }
 

@@ -76,6 +76,10 @@ pub(crate) fn damaged(scene: &Scene, out: &mut Hearing<'_>) {
         ];
         for (kind, verb, what, grade) in kinds {
             for burst in server.bursts(kind).iter().filter(|burst| !is_leaving(server, burst)) {
+                if let Some(episode) = deleted_with_messages(server, burst) {
+                    out.tell(episode);
+                    continue;
+                }
                 let is_stuck = burst.first.text.starts_with("Error applying");
                 let (verb, what) =
                     if is_stuck { ("failed", "to apply entries to ") } else { (verb, what) };
@@ -90,6 +94,27 @@ pub(crate) fn damaged(scene: &Scene, out: &mut Hearing<'_>) {
             .filter_map(|burst| rebuilt(server, burst))
             .for_each(|it| out.tell(it));
     }
+}
+
+/// An orphaned stream that had messages when this process restored it.
+fn deleted_with_messages(server: &Server, burst: &Burst) -> Option<Episode> {
+    if burst.kind != Kind::OrphanRemoved || !burst.about.consumer.is_empty() {
+        return None;
+    }
+    let restored = server
+        .of_run(Kind::Restored, burst.run)
+        .find(|it| it.about == burst.about && it.most > 0)?;
+    let stream = asset_in_words(&burst.about, "a stream");
+    let what = Phrase::from("the orphaned ")
+        .sentence(&stream)
+        .text(&format!(" with {}", quantity(restored.most, "message", "messages")));
+    let step = Phrase::from("check whether ").sentence(&stream).text(" still exists or was deleted on purpose. If neither, copy the store_dir of the other servers before any of them restarts");
+    let claim = Claim::new(Verb::event("removed"), what, step)
+        .detail("the meta group does not assign it to this server");
+    Some(
+        happened((server, burst), seat(server), ("removed", Severity::Warning), claim)
+            .quoting([first("restored", server, restored)]),
+    )
 }
 
 fn damage(verb: &'static str, what: Phrase, burst: &Burst) -> Claim {

@@ -9,6 +9,7 @@ mod hint_008_disk_waiting;
 mod hint_018_start_refused;
 mod hint_019_store_damaged;
 pub(crate) mod hint_020_server_stalls;
+pub(crate) mod hint_035_logged_error;
 mod hint_037_goroutine_dump;
 mod links;
 pub(crate) mod server_001_connection_readiness_failure;
@@ -44,6 +45,7 @@ pub const CHECKS: &[&Check] = &[
     &hint_018_start_refused::CHECK,
     &hint_019_store_damaged::CHECK,
     &hint_020_server_stalls::CHECK,
+    &hint_035_logged_error::CHECK,
     &hint_037_goroutine_dump::CHECK,
     &server_001_connection_readiness_failure::CHECK,
     &server_002_version_mismatch::CHECK,

@@ -8,6 +8,7 @@ use nats_hindsight_analyzer::engine::{Options, analyze};
 use nats_hindsight_analyzer::report::Severity;
 use nats_hindsight_analyzer::settings::Settings;
 use nats_hindsight_files::Inputs;
+use nats_hindsight_messages::Messages;
 use nats_hindsight_snapshot::format::Limits;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -41,6 +42,7 @@ pub(super) fn known(
     path: &Path,
     checks: &[&'static Check],
     settings: &Settings,
+    messages: Messages,
     inputs: &mut Inputs,
 ) -> Result<BTreeMap<String, Severity>, CliError> {
     inputs.add([path]);
@@ -51,7 +53,7 @@ pub(super) fn known(
             return Ok(open_findings(stored));
         }
     }
-    let intake = sources::open_sources(&sources, &limits)?;
+    let intake = sources::open_sources(&sources, &limits, messages)?;
     inputs.add(results::recorded_in(&intake));
     let (checks, settings) = (checks.to_vec(), settings.clone());
     let options = Options { checks, settings, ..Options::default() };

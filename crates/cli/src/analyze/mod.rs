@@ -172,7 +172,7 @@ pub(crate) fn run(
     if !args.report.is_empty() {
         interrupt::discard_output_on_signal()?;
     }
-    let (mut report, changes) = read(args, &mut options, &mut inputs)?;
+    let (mut report, changes) = read(args, loader.rules(), &mut options, &mut inputs)?;
     if let Some(name) = &args.selection.system {
         view::only_system(&mut report, name)?;
     }
@@ -213,6 +213,7 @@ pub(crate) fn run(
 /// The saved report, or else the report of the recordings with what changed along them.
 fn read(
     args: &AnalyzeArgs,
+    rules: &Rules,
     options: &mut Options,
     inputs: &mut Inputs,
 ) -> Result<(Report, Vec<Changed>), CliError> {
@@ -230,7 +231,7 @@ fn read(
             .transpose()?;
         return named(report, Vec::new(), names);
     }
-    let mut intake = sources::open_sources(&sources, &limits)?;
+    let mut intake = sources::open_sources(&sources, &limits, rules.messages())?;
     intake.set_log_zones(args.sources.log_zones());
     saved::note_skipped(paths, &intake);
     inputs.add(results::recorded_in(&intake));
@@ -272,7 +273,7 @@ fn options(
     select::apply(loader.rules(), &args.check, &args.skip, &mut options.settings)?;
     if let Some(path) = &args.baseline {
         options.settings.exceptions.baseline =
-            baseline::known(path, &options.checks, &options.settings, inputs)?;
+            baseline::known(path, &options.checks, &options.settings, loader.rules().messages(), inputs)?;
     }
     Ok(Options { threads: args.threads.map(usize::from), ..options })
 }

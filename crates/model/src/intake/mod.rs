@@ -39,6 +39,7 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use nats_hindsight_messages::Messages;
 use nats_hindsight_snapshot::format::Limits;
 
 use crate::logs::Copier;
@@ -102,7 +103,26 @@ pub fn open_copying(
     copier: Option<&dyn Copier>,
     progress: &Progress<'_>,
 ) -> Result<Intake, IntakeError> {
-    let how = kinds::Reading { limits, copier };
+    read(sources, kinds::Reading { limits, copier, messages: Messages::default() }, progress)
+}
+
+/// Opens sources with a catalogue that may have the user's own messages.
+#[doc(hidden)]
+pub fn open_with(
+    sources: &[Source],
+    limits: &Limits,
+    messages: Messages,
+    progress: &Progress<'_>,
+) -> Result<Intake, IntakeError> {
+    read(sources, kinds::Reading { limits, copier: None, messages }, progress)
+}
+
+fn read(
+    sources: &[Source],
+    how: kinds::Reading<'_>,
+    progress: &Progress<'_>,
+) -> Result<Intake, IntakeError> {
+    let limits = how.limits;
     let discovered = discover::discover(sources, limits)?;
     let mut opened = open::open_inputs(discovered, how, progress).ok_or(IntakeError::Stopped)?;
     let platform = Platform::of(std::mem::take(&mut opened.objects)).map(Arc::new);

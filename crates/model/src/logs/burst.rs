@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use nats_hindsight_bundle::log::{Link, Message};
+use nats_hindsight_bundle::log::{Link, Message, Scope};
+use nats_hindsight_messages::{Catalogue, Explanation, Messages, Setting};
 use smol_str::SmolStr;
 
 use super::catalogue::Kind;
@@ -63,9 +64,39 @@ pub struct Burst {
     pub addresses: Tally,
     /// Id and address of the connection of one line, with its time.
     pub(super) connection: Option<Box<(u64, SmolStr, i64)>>,
+    pub(super) cause: &'static str,
+    pub(super) messages: Messages,
+}
+
+/// What a catalogue knows of one message of a server, which may begin with a connection, a Raft group or a store.
+#[doc(hidden)]
+pub fn explain_message<'c, 't>(
+    message: &'t str,
+    catalogue: &'c Catalogue,
+) -> Option<Explanation<'c, 't>> {
+    let parts = Message::of(message.trim_start_matches("nats-server: ").as_bytes());
+    let mut known = catalogue.explain(str::from_utf8(parts.text).ok()?, Setting::ServerLog)?;
+    if let Scope::Store { stream } = parts.scope
+        && known.asset.stream.is_empty()
+    {
+        known.asset.stream = str::from_utf8(stream).ok()?;
+    }
+    Some(known)
 }
 
 impl Burst {
+    /// What the catalogue of messages knows of its first line.
+    #[doc(hidden)]
+    pub fn explanation(&self) -> Option<Explanation<'static, '_>> {
+        explain_message(&self.first.text, self.messages.get())
+    }
+
+    /// The name of the error that its lines end with, if they have no kind of their own.
+    #[doc(hidden)]
+    pub const fn cause(&self) -> &'static str {
+        self.cause
+    }
+
     /// Its last line.
     pub fn last(&self) -> &Place {
         self.later.as_ref().unwrap_or(&self.first)

@@ -3,7 +3,8 @@
 use std::borrow::Cow;
 
 use nats_hindsight_bundle::log::Message;
-use nats_hindsight_snapshot::secrets::{Content, quotable};
+use nats_hindsight_messages::{Field, Match};
+use nats_hindsight_snapshot::secrets::{Content, REDACTED, quotable};
 
 use super::matcher::{self, Values};
 
@@ -34,6 +35,63 @@ pub fn quotable_message(message: &str) -> Cow<'_, str> {
     rebuilt(message, text, &values).map_or(message.into(), Cow::Owned)
 }
 
+/// A part of a message.
+pub(super) enum Segment {
+    /// Words of the catalogue.
+    Fixed,
+    Value(Field),
+    /// What no form covers.
+    Free,
+}
+
+/// Takes a text apart by the messages that were found in it.
+pub(super) fn segments<'t>(text: &'t str, found: &[Match<'_>]) -> Vec<(Segment, &'t str)> {
+    let mut known = Vec::new();
+    for message in found {
+        let mut at = message.range.start;
+        for value in &message.values {
+            known.push((Segment::Fixed, at..value.range.start));
+            if value.field != Field::Error {
+                known.push((Segment::Value(value.field), value.range.clone()));
+            }
+            at = value.range.end;
+        }
+        known.push((Segment::Fixed, at..message.range.end));
+    }
+    known.retain(|(_, range)| !range.is_empty());
+    known.sort_by_key(|(_, range)| range.start);
+    let (mut all, mut at) = (Vec::new(), 0);
+    for (segment, range) in known {
+        if let Some(before) = text.get(at..range.start) {
+            at = range.end;
+            all.extend([(Segment::Free, before), (segment, &text[range])]);
+        }
+    }
+    all.push((Segment::Free, &text[at..]));
+    all.retain(|(_, part)| !part.is_empty());
+    all
+}
+
+/// A text without its hidden fields, and without the quoted parts and structs that no form accounts for.
+pub(super) fn by_fields(text: &str, found: &[Match<'_>]) -> String {
+    let (mut safe, mut masked) = (String::new(), String::new());
+    for (segment, part) in segments(text, found) {
+        match segment {
+            Segment::Value(Field::Hidden) => safe.push_str(REDACTED),
+            Segment::Free => {
+                mask(part, true, &mut masked);
+                safe.push_str(&masked);
+                // The struct may go on behind words that happen to be known.
+                if part.matches('{').count() > part.matches('}').count() {
+                    break;
+                }
+            }
+            _ => safe.push_str(part),
+        }
+    }
+    quotable(Content::Url, &safe).into_owned()
+}
+
 /// The part of a text that may be kept.
 pub(super) fn cut(text: &str) -> &str {
     &text[..text.floor_char_boundary(MAX_QUOTED)]
@@ -41,11 +99,23 @@ pub(super) fn cut(text: &str) -> &str {
 
 /// Writes a message without its numbers, quoted parts and structs, so that lines that differ only in these are equal.
 pub(super) fn form(message: &str, into: &mut String) {
+    mask(message, false, into);
+}
+
+/// With `keeps_facts`, numbers and the names of streams and consumers stay.
+fn mask(message: &str, keeps_facts: bool, into: &mut String) {
     into.clear();
     let (mut rest, mut is_in_word) = (message, false);
     while let Some(next) = rest.chars().next().filter(|_| into.len() < MAX_FORM) {
         rest = &rest[next.len_utf8()..];
-        if next == '"' || (next == '\'' && !is_in_word) {
+        if keeps_facts
+            && next == '\''
+            && let Some((asset, behind)) = rest.split_once('\'')
+            && asset.contains(" > ")
+        {
+            into.extend(["'", asset, "'"]);
+            rest = behind;
+        } else if next == '"' || (next == '\'' && !is_in_word) {
             into.extend([next, '…', next]);
             let mut is_escaped = false;
             let end = rest.find(|c| {
@@ -59,7 +129,7 @@ pub(super) fn form(message: &str, into: &mut String) {
             let closing = if next == '{' { '}' } else { ']' };
             into.extend([next, '…', closing]);
             rest = rest.rsplit_once(closing).map_or("", |(_, behind)| behind);
-        } else if next.is_ascii_digit() {
+        } else if next.is_ascii_digit() && !keeps_facts {
             into.push('#');
             rest = rest.trim_start_matches(|c: char| c.is_ascii_digit());
         } else {

@@ -18,6 +18,8 @@ pub(super) struct Values<'a> {
     pub(super) consumer: &'a str,
     pub(super) peer: &'a str,
     pub(super) class: &'a str,
+    /// The entry of the catalogue of messages for the error at its end.
+    pub(super) cause: &'static str,
     pub(super) name: &'a str,
     pub(super) address: &'a str,
     pub(super) number: &'a str,

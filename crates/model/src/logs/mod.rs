@@ -27,9 +27,13 @@ mod stacks;
 mod tally;
 mod zones;
 
+#[doc(hidden)]
+pub use burst::explain_message;
 pub use burst::{About, Burst, Place};
 pub use catalogue::{CATALOGUE, Entry, Kind, Normal};
 pub(crate) use embedded::Embedded;
+#[doc(hidden)]
+pub use fold::is_only_a_time;
 pub use fold::{Copier, OnLine, OnPiece, pieces};
 pub(crate) use fold::{Folder, LogFile};
 pub use join::{UNUSED_ZONE, of_systems};

@@ -45,6 +45,7 @@ troubles! {
     Restart = "restart": "A server restarted.";
     RestartLoop = "restart_loop": "A server keeps restarting.";
     NotReady = "not_ready": "A server cannot start or reload, or is slow to start.";
+    LoggedError = "logged_error": "A server logged an error that has no class of its own.";
     CpuHigh = "cpu_high": "A server is short of CPU.";
     MemoryHigh = "memory_high": "A server uses more memory than its peers.";
     MemoryLimit = "memory_limit": "A server is near its memory limit.";

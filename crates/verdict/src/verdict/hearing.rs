@@ -48,6 +48,7 @@ impl Quote {
 /// Something that was wrong for a time. Times are microseconds on the clock of its scene.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub struct Episode {
     /// What it is about.
     pub subject: Subject,
@@ -73,6 +74,9 @@ pub struct Episode {
     pub explains: bool,
     /// Whether its subject is only an address, which may be any subject of the epochs.
     pub is_vague: bool,
+    /// Whether it is reported only if nothing else is wrong, and then as info.
+    #[doc(hidden)]
+    pub is_fallback: bool,
 }
 
 impl Episode {
@@ -98,6 +102,7 @@ impl Episode {
             only_confirms,
             explains,
             is_vague,
+            is_fallback: false,
         }
     }
 
@@ -141,7 +146,9 @@ impl Episode {
         } else {
             self.until.unwrap_or(self.seen + APART)
         };
-        (&self.subject, self.kind) == (&next.subject, next.kind) && next.from <= reach
+        (&self.subject, self.kind) == (&next.subject, next.kind)
+            && self.is_fallback == next.is_fallback
+            && next.from <= reach
     }
 
     fn absorb(&mut self, mut next: Self) {

@@ -23,6 +23,10 @@ const RARE: &[(&str, &str)] = &[
         "[ERR] Temporary Client Accept Error(accept tcp [::]:4222: accept4: too many open files), sleeping 10ms",
         "SERVER_011",
     ),
+    ("[DBG] 10.0.0.9:5000 - cid:7 - Timed out of fast producer stall (100ms)", "-SERVER_013"),
+    ("[ERR] 10.0.0.9:4222 - lid:7 - attempted to connect to wrong port", "HINT_035"),
+    ("[ERR] The flywheel has stopped", "HINT_035"),
+    ("[WRN] The flywheel is slow", ""),
     ("[WRN] Account fetch failed: fetching jwt timed out", "SERVER_016"),
     (
         "[ERR] 10.0.0.9:5000 - cid:7 - maximum account active connections exceeded - Account:APP",

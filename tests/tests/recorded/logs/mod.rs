@@ -5,6 +5,7 @@ mod damaged;
 mod embedded;
 mod harmless;
 mod lines;
+mod messages;
 mod outputs;
 mod stacks;
 mod stories;

@@ -24,7 +24,7 @@ use super::episode::Episode;
 use super::figures::tables_of_logs;
 use super::fold::Fold;
 use super::options::Extent;
-use crate::report::{EpochRow, SourceCoverage, SystemReport};
+use crate::report::{EpochRow, Severity, SourceCoverage, SystemReport};
 use axis::Axis;
 use rows::ReportedLines;
 use verdicts::Verdicts;
@@ -37,6 +37,7 @@ pub(super) struct Logs<'a> {
     /// By the code of the check.
     verdicts: BTreeMap<&'static str, Verdicts>,
     reported: ReportedLines,
+    fallbacks: Vec<rule::Fallback>,
 }
 
 impl<'a> Logs<'a> {
@@ -51,6 +52,7 @@ impl<'a> Logs<'a> {
             axis: Axis::of(epochs, logs),
             verdicts: BTreeMap::new(),
             reported: ReportedLines::default(),
+            fallbacks: Vec::new(),
         }
     }
 }
@@ -58,7 +60,17 @@ impl<'a> Logs<'a> {
 impl Source for Logs<'_> {
     fn episodes(&mut self, known: &Episodes) -> Vec<Episode> {
         let checks = self.fold.options.selected_for_logs();
-        checks.into_iter().flat_map(|check| self.judge(check, known)).collect()
+        let mut all: Vec<Episode> =
+            checks.into_iter().flat_map(|check| self.judge(check, known)).collect();
+        let is_answer = |it: &Episode| {
+            it.worst_severity() > Severity::Info && !it.check.profile().role.is_risk()
+        };
+        // Beside a recording, a few lines are ordinary noise. Somebody who sends little else has chosen them.
+        let is_main_evidence = self.axis.is_sliced || self.axis.last() == 0;
+        if is_main_evidence && !all.iter().chain(known.all()).any(is_answer) {
+            all.extend(self.most_serious_fallback());
+        }
+        all
     }
 
     fn complete(&mut self, own: Vec<Episode>) -> Vec<Episode> {

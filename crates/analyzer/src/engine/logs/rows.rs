@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use nats_hindsight_messages::Severity;
 use nats_hindsight_model::logs::{
     Burst, Clock, Kind, NamedBy, Normal, SECOND, Scene, Server, SystemLogs, ZoneBy,
 };
@@ -40,6 +41,10 @@ impl Times {
 pub(super) struct ReportedLines(BTreeMap<Kind, Vec<(i64, i64)>>);
 
 impl ReportedLines {
+    pub(super) fn has(&self, kind: Kind) -> bool {
+        self.0.contains_key(&kind)
+    }
+
     pub(super) fn add(&mut self, episode: &Episode) {
         for quote in &episode.quotes {
             let time = (
@@ -69,7 +74,13 @@ pub(super) fn of(
         let is_explained = |burst: &Burst| {
             by_kind.get(&burst.kind).is_some_and(|times| times.touch(burst))
                 || (burst.kind.entry().normal == Normal::AtRestarts && busy.touch(burst))
-                || ["Duplicate Route", "probe", "recovered"].contains(&burst.class.as_str())
+                || (burst.kind == Kind::Other
+                    && burst.explanation().is_some_and(|known| {
+                        known.severity() == Severity::Harmless
+                            || (known.matches().any(|it| it.entry.at_restarts) && busy.touch(burst))
+                    }))
+                || ["Duplicate Route", "probe", "recovered"]
+                    .contains(&burst.class.as_str())
         };
         rows.extend(scene.servers.iter().map(|server| row(server, scene, axis, &is_explained)));
     }
@@ -118,8 +129,12 @@ fn row(
         count.unexplained = unexplained().map(|burst| burst.count).sum();
         count
     };
-    row.kinds =
-        kinds.filter(|bursts| bursts[0].kind.entry().normal != Normal::Always).map(count).collect();
+    row.kinds = kinds
+        .filter(|bursts| {
+            bursts[0].kind.entry().normal != Normal::Always && bursts[0].kind != Kind::Unknown
+        })
+        .map(count)
+        .collect();
     row
 }
 

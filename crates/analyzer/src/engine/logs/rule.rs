@@ -11,11 +11,34 @@ use super::verdicts::{FINDING, Verdicts};
 use crate::check::Check;
 use crate::engine::conclude::Episodes;
 use crate::engine::episode::{Episode, Merging, Span, Target};
-use crate::report::{Closed, Evidence, Moment, VerdictRun, digest, fingerprint};
+use crate::report::{Closed, Evidence, Moment, Severity, VerdictRun, digest, fingerprint};
 use crate::settings::CheckSettings;
 use crate::verdict::{Closing, Episode as Logged, Hearing, Quote, UNKNOWN};
 
+/// An episode that is reported only if nothing else is wrong.
+pub(super) struct Fallback {
+    logged: Logged,
+    episode: Episode,
+}
+
 impl Logs<'_> {
+    /// Of the fallbacks whose lines no finding quotes, the most serious one, as info.
+    pub(super) fn most_serious_fallback(&mut self) -> Option<Episode> {
+        let mut all = std::mem::take(&mut self.fallbacks);
+        all.retain(|it| !it.logged.quotes.iter().any(|quote| self.reported.has(quote.kind)));
+        let rank = |it: &Fallback| {
+            (
+                it.logged.severity,
+                it.episode.circumstances().meaning.as_ref().map(|it| it.specificity),
+                it.logged.quotes.len(),
+            )
+        };
+        let Fallback { logged, mut episode } = all.into_iter().max_by_key(rank)?;
+        self.reported.add(&logged);
+        episode.set_severity(Severity::Info);
+        Some(episode)
+    }
+
     pub(super) fn judge(&mut self, check: &'static Check, known: &Episodes) -> Vec<Episode> {
         let Some(rule) = check.log_rule() else { return Vec::new() };
         let mut verdicts = Verdicts::new(self.axis.last() + 1);
@@ -39,7 +62,9 @@ impl Logs<'_> {
         let mut episodes = Vec::new();
         for (logged, scene) in found {
             let episode = self.episode(check, &logged, scene, &verdicts);
-            if episode.merging.stands_alone || !known.targets(&episode).is_empty() {
+            if logged.is_fallback {
+                self.fallbacks.push(Fallback { logged, episode });
+            } else if episode.merging.stands_alone || !known.targets(&episode).is_empty() {
                 self.reported.add(&logged);
                 episodes.push(episode);
             }

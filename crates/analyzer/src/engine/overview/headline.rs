@@ -104,7 +104,10 @@ fn with_lead(
     // That a server is not included says less than that its peers report it as offline.
     said.extend(events.iter().flat_map(|event| &event.offline).filter(|it| !of_input.misses(it)));
     let caveat = joined(before.clone(), &of_input.sentences(&said));
-    if lead.severity > Severity::Info || names_server {
+    if lead.severity > Severity::Info
+        || names_server
+        || (!is_healthy && lead.findings().all(|it| it.last_seen.at.is_some()))
+    {
         joined(says, &caveat)
     } else if is_healthy {
         joined("No warnings.".into(), &says)

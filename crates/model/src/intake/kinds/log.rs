@@ -7,6 +7,7 @@ use nats_hindsight_bundle::container::{Diversion, whole};
 use nats_hindsight_bundle::encoding;
 use nats_hindsight_bundle::holes::Head;
 use nats_hindsight_bundle::log::{self, Line, MAX_LINE, Origin};
+use nats_hindsight_messages::Messages;
 use nats_hindsight_snapshot::format::Limits;
 use nats_hindsight_snapshot::format::source::read_up_to;
 
@@ -26,6 +27,7 @@ const MAX_HOLE: u64 = 256 << 20;
 pub(in crate::intake) struct Reading<'a> {
     pub(in crate::intake) limits: &'a Limits,
     pub(in crate::intake) copier: Option<&'a dyn Copier>,
+    pub(in crate::intake) messages: Messages,
 }
 
 /// A log that was read.
@@ -43,11 +45,11 @@ pub(in crate::intake) struct Folded {
 fn fold(
     head: &[u8],
     source: &mut dyn Read,
-    Reading { limits, copier }: Reading<'_>,
+    Reading { limits, copier, messages }: Reading<'_>,
     mut on_line: impl FnMut(u64),
 ) -> Option<(Folded, bool)> {
     let order = log::order(head);
-    let mut folder = Folder::new(order);
+    let mut folder = Folder::new(order, messages);
     let (copy, mut copy_line) = copier.map(Copier::begin).unzip();
     let mut embedded = Embedded::default();
     let summary = log::read(source, order, limits.max_text, &mut |line| {

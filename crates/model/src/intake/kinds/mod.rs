@@ -16,7 +16,7 @@ use std::sync::Arc;
 use nats_hindsight_bundle::encoding;
 use nats_hindsight_bundle::platform::Objects;
 use nats_hindsight_bundle::quoted::QuotedError;
-use nats_hindsight_messages::Catalogue;
+use nats_hindsight_messages::{Catalogue, Messages};
 use nats_hindsight_snapshot::format::Limits;
 
 use super::archive::Assembled;
@@ -109,6 +109,7 @@ pub(super) struct Candidate<'a> {
     input: &'a Arc<InputSource>,
     limits: &'a Limits,
     copier: Option<&'a dyn Copier>,
+    messages: Messages,
     budget: &'a OpenBudget,
     /// How many archives it is inside.
     depth: usize,
@@ -164,15 +165,15 @@ impl Found {
 impl<'a> Candidate<'a> {
     pub(super) fn new(
         input: &'a Arc<InputSource>,
-        (Reading { limits, copier }, budget): (Reading<'a>, &'a OpenBudget),
+        (Reading { limits, copier, messages }, budget): (Reading<'a>, &'a OpenBudget),
         depth: usize,
         advance: &'a dyn Fn(u64),
     ) -> Self {
-        Self { input, limits, copier, budget, depth, advance, digest: OnceCell::new() }
+        Self { input, limits, copier, messages, budget, depth, advance, digest: OnceCell::new() }
     }
 
     const fn logs(&self) -> Reading<'a> {
-        Reading { limits: self.limits, copier: self.copier }
+        Reading { limits: self.limits, copier: self.copier, messages: self.messages }
     }
 
     /// Finds out what the input is, and opens it.
@@ -214,7 +215,7 @@ impl<'a> Candidate<'a> {
 
     /// The catalogue that quoted errors are looked up in.
     fn catalogue(&self) -> &'static Catalogue {
-        Catalogue::built_in()
+        self.messages.get()
     }
 
     /// Whether the input is small enough to pass over it although it does not look like a recording.

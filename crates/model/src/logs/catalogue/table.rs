@@ -202,6 +202,7 @@ catalogue! {
     ProducerStalled "producer_stalled" Never MINUTE ["SERVER_013"] "A publisher was stalled, because a subscriber is slow." {
         connection("Producer was stalled for a total of {duration} "),
         connection("Producer was stalled for a total of {duration}"),
+        connection("Timed out of fast producer stall ({duration})"),
     }
     AuthFailed "auth_failed" Never MINUTE ["CONN_003" "CLUSTER_005" "CLUSTER_007" "HINT_013"] "A login was rejected." {
         connection("authentication error - Token").holding(Protocol),
@@ -388,4 +389,8 @@ catalogue! {
         server("JetStream error response for {_}: {text}"),
         server("Error processing inbound {_} for '{account}' > '{stream}': {text}"),
     }
+
+    // Everything else
+    Other "other" Never MINUTE ["HINT_035"] "Any other warning or error that the catalogue of messages explains." {}
+    Unknown "unknown" Never MINUTE ["HINT_035"] "A warning or error that the catalogue of messages lacks. Its cause may be known." {}
 }

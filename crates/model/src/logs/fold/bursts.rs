@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use foldhash::fast::FixedState;
 use nats_hindsight_bundle::log::Order;
+use nats_hindsight_messages::Messages;
 
 use super::fragment::Fragment;
 use super::said::Said;
@@ -40,16 +41,18 @@ pub(super) struct Bursts {
     room: usize,
     is_thinned: bool,
     no_file: Arc<str>,
+    messages: Messages,
 }
 
 impl Bursts {
-    pub(super) fn new(order: Order) -> Self {
+    pub(super) fn new(order: Order, messages: Messages) -> Self {
         Self {
             order,
             open: HashMap::default(),
             room: KEPT + KEPT / 3,
             is_thinned: false,
             no_file: "".into(),
+            messages,
         }
     }
 
@@ -91,7 +94,8 @@ impl Bursts {
         let Some(entry) = said.entry else { return };
         let (values, number) = (said.values, said.number());
         let subject = [values.account, values.stream, values.consumer, values.peer, values.class];
-        let key = FixedState::default().hash_one((of, entry.kind, said.link, subject));
+        let key =
+            FixedState::default().hash_one((of, entry.kind, said.link, subject, values.cause));
         fragment.cures += u64::from(entry.folding == Folding::Cure);
         let cures = fragment.cures;
         let open = self.open.get(&key).copied().filter(|open| {
@@ -159,6 +163,8 @@ impl Bursts {
             later: None,
             count: 1,
             most: 0,
+            cause: values.cause,
+            messages: self.messages,
             names: Tally::default(),
             addresses: Tally::default(),
             connection: connection.map(|id| Box::new((id, cut(values.address).into(), time))),

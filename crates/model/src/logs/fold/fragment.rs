@@ -128,7 +128,7 @@ impl Fragment {
         let (kind, values) = (said.kind(), &said.values);
         let is_telling = kind == Some(Kind::ConfigRefused);
         self.is_server |= is_telling || !matches!(line.origin, Origin::Bare | Origin::Supervisor);
-        self.has_known |= kind.is_some();
+        self.has_known |= kind.is_some_and(|kind| kind != Kind::Unknown);
         let is_info =
             line.level.map_or(line.origin == Origin::Syslog, |level| level == Level::Info);
         self.has_info |= is_info && kind != Some(Kind::Start);

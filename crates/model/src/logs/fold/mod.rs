@@ -5,6 +5,7 @@
 //! | `strand` | gives each line of one label its time |
 //! | `fragment` | holds the lines of one process as far as they follow each other |
 //! | `said` | finds out what a line says |
+//! | `others` | does that for warnings without a kind of their own |
 //! | `bursts` | adds it to its burst |
 //! | `thinning` | decides which bursts stay when there are too many |
 //! | `pieces` | takes it apart for a redacted copy |
@@ -13,6 +14,7 @@
 
 mod bursts;
 mod fragment;
+mod others;
 mod pieces;
 mod said;
 mod strand;
@@ -21,10 +23,12 @@ mod thinning;
 use std::collections::BTreeMap;
 
 use nats_hindsight_bundle::log::{Level, Line, Order, Origin};
+use nats_hindsight_messages::Messages;
 use nats_hindsight_snapshot::json::utf8;
 use smol_str::{SmolStr, format_smolstr};
 
 pub(super) use fragment::Fragment;
+pub use others::is_only_a_time;
 pub use pieces::{Copier, OnLine, OnPiece, pieces};
 
 use super::catalogue::Kind;
@@ -85,10 +89,11 @@ pub(crate) struct Folder {
     stacks: StackReader,
     versions: MentionedVersions,
     form: String,
+    messages: Messages,
 }
 
 impl Folder {
-    pub(crate) fn new(order: Order) -> Self {
+    pub(crate) fn new(order: Order, messages: Messages) -> Self {
         let (file, strands, by_label, previous, form) = Default::default();
         Self {
             order,
@@ -96,10 +101,11 @@ impl Folder {
             strands,
             by_label,
             previous,
-            bursts: Bursts::new(order),
+            bursts: Bursts::new(order, messages),
             stacks: StackReader::new(order),
             versions: MentionedVersions::default(),
             form,
+            messages,
         }
     }
 
@@ -108,10 +114,10 @@ impl Folder {
         if line.origin == Origin::Skipped {
             return true;
         }
-        // Lines of debug and trace hold payloads and credentials. They give a time and nothing else.
-        if line.level.is_some_and(|level| level < Level::Info) {
+        if is_only_a_time(line) {
             if line.origin != Origin::Unsure {
-                self.place(line, None);
+                let (at, _) = self.place(line, None);
+                self.file.fragments[at].is_server |= line.origin == Origin::Server;
             }
             return line.origin != Origin::Unsure;
         }
@@ -125,12 +131,16 @@ impl Folder {
         let mut rebuilt = String::new();
         let said = Said::of(line, text.trim_ascii(), &mut rebuilt);
         let is_own = matches!(line.origin, Origin::Server | Origin::Syslog) && !said.is_foreign();
-        let is_warning = line.level >= Some(Level::Warning);
+        let is_other = !said.is_foreign() && said.is_other(line, || self.messages.get());
+        let is_own = is_own || (is_other && said.has_words_of_server(self.messages.get()));
         if !is_own && said.entry.is_none() && !self.continues_paste(line) {
             self.versions.add(&text);
             self.file.others += u64::from(!line.message.is_empty());
             return false;
         }
+        let (mut safe, text) = (String::new(), said.text);
+        let said =
+            if is_other { said.as_other(line, self.messages.get(), &mut safe) } else { said };
         let (at, time) = self.place(line, Some(&said));
         if said.kind() == Some(Kind::CrashDump) {
             self.stacks.add_crash(at, line.number, said.message);
@@ -139,9 +149,10 @@ impl Folder {
         if fragment.note(line, &said) {
             self.bursts.add((at, fragment), &said, (time, line.number));
             self.bursts.make_room(&mut self.file.fragments);
-        } else if is_warning && said.entry.is_none() {
-            fragment.unknown += 1;
-            mask::form(said.text, &mut self.form);
+        }
+        if said.kind() == Some(Kind::Unknown) && line.level >= Some(Level::Warning) {
+            self.file.fragments[at].unknown += 1;
+            mask::form(text, &mut self.form);
             self.file.unknown.add(&self.form, (at, line.number));
         }
         true

@@ -1,10 +1,12 @@
 //! Takes a known line apart into its fixed words and its values, for a redacted copy.
 
 use nats_hindsight_bundle::log::{Connection, Line, Link, Message, Scope};
+use nats_hindsight_messages::{Catalogue, Field, Setting};
 use nats_hindsight_snapshot::secrets::REDACTED;
 
 use super::said::Said;
 use crate::logs::catalogue::Kind;
+use crate::logs::mask::{Segment, segments};
 use crate::rows::Holds;
 
 /// Gets each part of a message with what it holds; `None` for words of the catalogue and for counts.
@@ -24,7 +26,18 @@ pub fn pieces(line: &Line<'_>, each: &mut OnPiece<'_>) -> bool {
     let text = String::from_utf8_lossy(line.message);
     let mut rebuilt = String::new();
     let said = Said::of(line, text.trim_ascii(), &mut rebuilt);
+    let mut safe = String::new();
+    let said = if said.is_other(line, Catalogue::built_in) {
+        said.as_other(line, Catalogue::built_in(), &mut safe)
+    } else {
+        said
+    };
     let Some(kind) = said.kind() else { return false };
+    if kind == Kind::Unknown
+        && Catalogue::built_in().search(said.text, Setting::ServerLog).is_empty()
+    {
+        return false;
+    }
     scope(said.message, each);
     let mut parts = said.values.words.split('{');
     let head = parts.next().unwrap_or_default();
@@ -35,15 +48,37 @@ pub fn pieces(line: &Line<'_>, each: &mut OnPiece<'_>) -> bool {
         let (value, behind) = rest.split_at(end.unwrap_or(rest.len()));
         let (start, inner) = (value.len() - value.trim_ascii_start().len(), value.trim_ascii());
         each(None, &value[..start]);
-        each(holds(field, kind, said.values.class), inner);
+        match holds(field, kind, said.values.class) {
+            Some(Holds::Message) => by_fields(inner, each),
+            holds => each(holds, inner),
+        }
         each(None, &value[start + inner.len()..]);
         each(None, words);
         rest = behind.get(words.len()..).unwrap_or_default();
     }
     // The value of an option may be a password.
     let has_value = kind == Kind::OptionReloaded && !rest.is_empty();
-    each(Some(Holds::Message), if has_value { REDACTED } else { rest });
+    by_fields(if has_value { REDACTED } else { rest }, each);
     true
+}
+
+/// Keeps the words of the catalogue of messages in a text, so that a copy has the same explanation.
+fn by_fields(text: &str, each: &mut OnPiece<'_>) {
+    if text.is_empty() {
+        return;
+    }
+    for (segment, part) in segments(text, &Catalogue::built_in().search(text, Setting::ServerLog)) {
+        let holds = match segment {
+            Segment::Fixed => None,
+            Segment::Value(Field::Number) if part.matches('.').count() < 2 => None,
+            Segment::Value(Field::Address | Field::Peer) => Some(Holds::Address),
+            Segment::Value(
+                Field::Account | Field::Stream | Field::Consumer | Field::Subject | Field::Name,
+            ) => Some(Holds::Name),
+            _ => Some(Holds::Message),
+        };
+        each(holds, part);
+    }
 }
 
 fn holds(field: &str, kind: Kind, class: &str) -> Option<Holds> {

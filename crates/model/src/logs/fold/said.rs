@@ -1,6 +1,8 @@
 //! What one line says.
 
 use nats_hindsight_bundle::log::{Connection, Level, Line, Link, Message, Origin, Scope};
+use nats_hindsight_messages::{Catalogue, Setting, Severity};
+use nats_hindsight_snapshot::secrets::is_error_word;
 
 use crate::logs::catalogue::{Entry, Kind, Writer};
 use crate::logs::mask;
@@ -26,11 +28,16 @@ fn text(part: &[u8]) -> &str {
     str::from_utf8(part).unwrap_or_default()
 }
 
+const fn link_of(scope: Scope<'_>) -> Link {
+    if let Scope::Connection(connection) = scope { connection.link } else { Link::None }
+}
+
 impl<'a> Said<'a> {
     /// What a message says, without its secrets. If it has any, it is written anew into `rebuilt`.
     pub(super) fn of(line: &Line<'_>, message: &'a str, rebuilt: &'a mut String) -> Self {
         let said = Self::parse(line, message, is_plausible);
-        let is_quoted = said.entry.is_some() || line.level >= Some(Level::Warning);
+        let is_quoted = said.entry.is_some()
+            || (line.level != Some(Level::Info) && line.origin != Origin::Bare);
         if is_quoted && let Some(safe) = mask::rebuilt(message, said.text, &said.values) {
             *rebuilt = safe;
             // What made it plausible may be hidden now.
@@ -40,10 +47,9 @@ impl<'a> Said<'a> {
     }
 
     fn parse(line: &Line<'_>, message: &'a str, accepts: impl Fn(Kind, &str) -> bool) -> Self {
-        let Message { scope, text: rest } = Message::of(message.as_bytes());
-        let rest = message.get(message.len() - rest.len()..).unwrap_or_default();
-        let link =
-            if let Scope::Connection(connection) = scope { connection.link } else { Link::None };
+        let parts = Message::of(message.as_bytes());
+        let (scope, link) = (parts.scope, link_of(parts.scope));
+        let rest = message.get(message.len() - parts.text.len()..).unwrap_or_default();
         let may = |writer| match (writer, line.origin) {
             (Writer::Supervisor, origin) => origin == Origin::Supervisor,
             (Writer::Stderr, Origin::Bare | Origin::Syslog) => {
@@ -61,6 +67,18 @@ impl<'a> Said<'a> {
         if is_fatal {
             values = Values { typed: values.typed, content: values.content, ..Values::default() };
         }
+        Self::with_scope(message, parts, entry, values)
+    }
+
+    /// Adds to the values of a message what its connection, Raft group or file store says.
+    pub(super) fn with_scope(
+        message: &'a str,
+        parts: Message<'a>,
+        entry: Option<&'static Entry>,
+        values: Values<'a>,
+    ) -> Self {
+        let (scope, link) = (parts.scope, link_of(parts.scope));
+        let rest = message.get(message.len() - parts.text.len()..).unwrap_or_default();
         let mut said =
             Self { message, text: rest, entry, values, link, connection: None, node: "" };
         match scope {
@@ -132,5 +150,17 @@ fn is_plausible(kind: Kind, message: &str) -> bool {
         "cannot",
     ];
     let has_place = || message.split(':').filter(|part| part.parse::<u32>().is_ok()).count() >= 2;
-    kind != Kind::ConfigRefused || has_place() || signs.iter().any(|sign| message.contains(sign))
+    let text = message.trim_start_matches("nats-server: ");
+    let has_words_of_server = || {
+        let mut words = text.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty());
+        let found = Catalogue::built_in().search(text, Setting::ServerLog);
+        found.iter().any(|it| it.range.start == 0 && it.entry.severity() > Severity::Info)
+            || (text.split(' ').count() > 3
+                && !text.contains(" is valid")
+                && words.all(is_error_word))
+    };
+    kind != Kind::ConfigRefused
+        || has_place()
+        || signs.iter().any(|sign| message.contains(sign))
+        || has_words_of_server()
 }

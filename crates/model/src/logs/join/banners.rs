@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use nats_hindsight_bundle::log::Link;
+use nats_hindsight_messages::Messages;
 use smol_str::SmolStr;
 
 use super::parts::Part;
@@ -53,6 +54,8 @@ fn infer_start(part: &mut Part) {
         || fragment.bursts.iter().any(|it| matches!(it.kind, Kind::Ready | Kind::Restored));
     if goes_on && let Some(line) = fragment.banner_line.take() {
         let start = Burst {
+            cause: "",
+            messages: Messages::default(),
             kind: Kind::Start,
             class: INFERRED.into(),
             link: Link::None,

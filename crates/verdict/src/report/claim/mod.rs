@@ -121,6 +121,14 @@ impl Claim {
         }
     }
 
+    /// The same with the steps and the meaning of another claim.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn advised_by(mut self, remedy: Self) -> Self {
+        self.circumstances.meaning = remedy.circumstances.meaning;
+        Self { steps: remedy.steps, ..self }
+    }
+
     /// The same with other words.
     #[doc(hidden)]
     #[must_use]
@@ -353,6 +361,7 @@ impl Claim {
     #[doc(hidden)]
     pub fn instead_of(mut self, other: &Self) -> Self {
         let own = std::mem::replace(&mut self.circumstances, other.circumstances.clone());
+        self.circumstances.meaning = own.meaning;
         self.circumstances.related.splice(0..0, own.related);
         self.contributors = self.contributors.or_else(|| other.contributors.clone());
         self

@@ -210,10 +210,20 @@ fn remark_on_counts(block: &Block, account: &str, out: &mut Output) {
     }
 }
 
+/// What stays the same when several servers are asked about one account: all but the bytes in use.
+fn fingerprint(block: &Block) -> Vec<String> {
+    let stable = |entry: &Entry| match entry.name {
+        "Storage" | "Memory" => entry.value.split_once(" of ").unwrap_or_default().1.to_owned(),
+        _ => entry.value.clone(),
+    };
+    block.section(USAGE).map(stable).collect()
+}
+
 fn read(block: &Block, out: &mut Output) {
     let (mut node, is_complete) = block.open_document(out);
     if node.get("id").is_none() {
-        put(&mut node, "id", block.line, unnamed(block.line).as_str());
+        let first = *out.unnamed_accounts.entry(fingerprint(block)).or_insert(block.line);
+        put(&mut node, "id", block.line, unnamed(first).as_str());
     }
     if let Some(id) = node.get("id").filter(|_| node.text("name").is_none()).cloned() {
         node.set("name", id);

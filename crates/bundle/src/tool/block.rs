@@ -122,7 +122,8 @@ fn label_and_value(text: &str) -> Option<(&str, &str)> {
 
 /// Whether a value cannot be the beginning of a longer one.
 fn is_finished(value: &str) -> bool {
-    const ENDS: [&str; 10] = [
+    const ENDS: [&str; 11] = [
+        "never",
         " ago",
         " behind",
         "not seen",
@@ -265,7 +266,9 @@ impl Scan {
                 }
                 return;
             }
-            self.is_told |= field.is_telling && is_proof(entry.name, value);
+            // Other programs print a lag too.
+            let is_in_place = name != "Lag" || self.seen.contains(&"Stream Name");
+            self.is_told |= field.is_telling && is_in_place && is_proof(entry.name, value);
             if !self.seen.contains(&entry.name) {
                 self.seen.push(entry.name);
             }

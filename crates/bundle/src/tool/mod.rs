@@ -20,6 +20,7 @@ mod note;
 mod other;
 mod output;
 pub(crate) mod prompt;
+mod server_check;
 mod server_info;
 mod server_list;
 mod service;
@@ -72,6 +73,8 @@ const REPORTS: &[&Report] = &[
     &jetstream_report::SUMMARY,
     &jetstream_report::META_GROUP,
     &health_report::REPORT,
+    &server_check::STREAMS,
+    &server_check::CONSUMERS,
     &service::LIST,
     &service::STATS,
 ];
@@ -93,7 +96,9 @@ pub(crate) fn read(text: &str, reading: &mut Reading) {
         } else if let Some(block) = block::take(line, from, &mut lines, &recent, &mut lookout) {
             (block.layout.read)(&block, &mut out);
             reading.blocks.push(line.number..=lines.number);
-        } else if !(errors::is_error(line.text)
+        } else if !(server_check::line(line, &mut out)
+            || server_check::text(line, &mut lines, &mut out)
+            || errors::is_error(line.text)
             || jetstream_report::lone_warning(line, &mut out)
             || other::line(line, &mut out))
         {

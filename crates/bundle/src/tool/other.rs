@@ -65,11 +65,11 @@ const READ: &[(&str, &str)] = &[
 const MISSING: &[(&str, &str)] = &[
     (
         "Inaccessible Streams",
-        "These streams did not answer, as when they have no leader or their servers are down",
+        "These streams are inaccessible and did not answer, as when they have no leader or their servers are down",
     ),
     (
         "Inaccessible Consumers",
-        "These consumers did not answer, as when they have no leader or their servers are down",
+        "These consumers are inaccessible and did not answer, as when they have no leader or their servers are down",
     ),
     ("Offline Streams", "These streams are offline"),
     ("Offline Consumers", "These consumers are offline"),
@@ -134,7 +134,9 @@ pub(super) fn table(table: &Table<'_>, recent: &Recent<'_>, out: &mut Output) {
     }
     let fits = |pattern| captures(pattern, &table.title).is_some();
     let rows = || std::iter::once(&table.header).chain(table.rows.iter().map(|row| &row.cells));
-    let (kind, text) = if let Some((title, meaning)) = MISSING.iter().find(|known| fits(known.0)) {
+    let (kind, text) = if let Some((title, meaning)) =
+        MISSING.iter().find(|known| table.is_titled(known.0))
+    {
         let separator = if title.starts_with("Offline") { ": " } else { ", " };
         let rows = rows().take(100).map(|cells| {
             cells

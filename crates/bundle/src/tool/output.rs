@@ -1,6 +1,6 @@
 //! Collects the documents and remarks of one text, within the limits.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_snapshot::secrets::{Content, quotable};
 
@@ -15,6 +15,8 @@ pub(super) struct Output {
     documents: Vec<Document>,
     remarks: Vec<Remark>,
     said: BTreeSet<String>,
+    /// The first line of each account without a name, by what tells it from others.
+    pub(super) unnamed_accounts: BTreeMap<Vec<String>, u32>,
     /// The first line with a document beyond the limit.
     no_documents_from: Option<u32>,
     /// The first line with a remark beyond the limit.

@@ -140,7 +140,7 @@ pub(super) const ORIGIN_LABELS: &[Field] = &[
     known("Origin Bucket|Source Bucket").repeated(),
     known("Subject Filter").repeated(),
     known("Subject Filter and Transform|Subject Filters and Transforms").continued(),
-    known("Lag").repeated(),
+    known("Lag").repeated().telling(),
     known("Last Seen").repeated(),
     known("Ext. API Prefix|External API").repeated(),
     known("Ext. Delivery Prefix").repeated(),

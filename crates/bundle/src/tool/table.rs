@@ -59,6 +59,8 @@ impl Report {
 pub(super) struct Table<'a> {
     pub(super) line: u32,
     pub(super) title: String,
+    /// The further lines of a title that is wider than its table.
+    title_rest: String,
     /// The first row with several cells. Lists of names have no header, so it holds names there.
     pub(super) header: Vec<Cow<'a, str>>,
     pub(super) rows: Vec<Row<'a>>,
@@ -140,7 +142,11 @@ impl<'a> Table<'a> {
                     break;
                 }
                 table.is_drawn |= !line.text.starts_with('|');
-                after_gap = !table.add(line, cells, is_closed, after_gap);
+                if !after_rule && !after_gap && table.is_in_title() && cells.len() == 1 {
+                    table.title_rest.push_str(&cells[0]);
+                } else {
+                    after_gap = !table.add(line, cells, is_closed, after_gap);
+                }
                 after_rule = false;
             } else if !line.text.ends_with(|c| is_box(c) || c == '|' || c == '+') {
                 // Otherwise it is the rest of a line that a terminal wrapped.
@@ -158,6 +164,16 @@ impl<'a> Table<'a> {
             table.damage.get_or_insert(last);
         }
         Some(table)
+    }
+
+    fn is_in_title(&self) -> bool {
+        self.is_drawn && !self.title.is_empty() && self.header.is_empty() && self.rows.is_empty()
+    }
+
+    /// Whether it has this title, which the tool wraps at any letter.
+    pub(super) fn is_titled(&self, title: &str) -> bool {
+        let own = self.title.chars().chain(self.title_rest.chars());
+        own.filter(|c| *c != ' ').eq(title.chars().filter(|c| *c != ' '))
     }
 
     /// Whether a row is the header of the next table in Markdown, which has no borders between tables.

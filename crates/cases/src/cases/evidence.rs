@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use nats_hindsight_analyzer::report::{Subject, SystemReport};
-use nats_hindsight_model::intake::{Intake, Source};
+use nats_hindsight_model::intake::{EpochIndex, Intake, Source};
 use nats_hindsight_model::logs::LogZone;
 use serde::Deserialize;
 
@@ -36,9 +36,16 @@ pub(super) fn sources(all: &[Evidence]) -> Vec<Source> {
     all.iter().zip(1..).map(source).collect()
 }
 
-/// Opens the logs and objects beside the edited recording. Epochs among the evidence are left out.
+/// Opens the logs and objects beside the edited recording. Epochs among the evidence are left out, unless it
+/// is nothing but saved replies or output of the `nats` tool, and there is no recording.
 pub(super) fn open(all: &[Evidence], zones: &[String], recording: &Recording) -> Intake {
     let sources = sources(all);
+    let mut intake = recording::open(&sources);
+    let is_pasted = !intake.epochs.is_empty() && intake.epochs.iter().all(EpochIndex::is_saved);
+    if is_pasted && recording.epochs.is_empty() && !intake.has_logs() && intake.platform().is_none()
+    {
+        return intake;
+    }
     for (source, number) in sources.chunks(1).zip(1..) {
         // A quiet case would pass on evidence that is not read.
         let alone = recording::open(source);
@@ -47,7 +54,6 @@ pub(super) fn open(all: &[Evidence], zones: &[String], recording: &Recording) ->
             "evidence {number} has neither a server log nor Kubernetes objects; `hindsight inspect` says what a file is"
         );
     }
-    let mut intake = recording::open(&sources);
     intake.replace_epochs(recording.open().epochs);
     let zones: Result<Vec<LogZone>, _> = zones.iter().map(|zone| zone.parse()).collect();
     intake.set_log_zones(&zones.unwrap_or_else(|error| panic!("log_zones: {error}")));

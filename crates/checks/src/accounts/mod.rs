@@ -9,6 +9,8 @@ mod accounts_006_account_subscription_limit;
 mod hint_014_account_expiring;
 mod sharing;
 
+pub(crate) use sharing::overlaps;
+
 use crate::check::Check;
 
 /// The family.

@@ -85,7 +85,7 @@ pub(super) fn covers(wide: &str, narrow: &str) -> bool {
 }
 
 /// Whether some subject is matched by both.
-pub(super) fn overlaps(one: &str, other: &str) -> bool {
+pub(crate) fn overlaps(one: &str, other: &str) -> bool {
     let mut other = other.split('.');
     for token in one.split('.') {
         match (token, other.next()) {

@@ -12,9 +12,13 @@ mod consumer_009_consumer_last_delivery;
 mod consumer_010_consumer_last_ack;
 mod consumer_011_consumer_redelivery;
 mod consumer_012_consumer_pinned;
+mod delivery;
 mod hint_012_consumer_stuck;
 mod hint_025_worker_stopped;
+mod hint_038_consumer_not_delivering;
 mod limits;
+
+pub(crate) use delivery::exhausted;
 
 use crate::check::Check;
 
@@ -34,4 +38,5 @@ pub const CHECKS: &[&Check] = &[
     &consumer_012_consumer_pinned::CHECK,
     &hint_012_consumer_stuck::CHECK,
     &hint_025_worker_stopped::CHECK,
+    &hint_038_consumer_not_delivering::CHECK,
 ];

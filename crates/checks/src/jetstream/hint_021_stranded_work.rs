@@ -8,6 +8,7 @@ use nats_hindsight_model::rows::tables::{
 use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
+use crate::consumer::exhausted;
 use crate::internal::{Relation, Trouble};
 use crate::kit::{
     Bad, Hidden, Judged, Level, ON_STREAMS, Open, Outcome, RowCheck, Seen, ToldRow, scan,
@@ -127,15 +128,6 @@ fn is_quiet(row: &Row<'_, Stream>, consumers: &Consumers<'_>) -> Result<bool, Hi
     });
     let last = active.flatten().fold(row.get(stream::LAST_TS)?, Timestamp::max);
     Ok(millis_between(last, row.above::<JetStream>().get(jetstream::NOW)?) >= QUIET_MS)
-}
-
-/// The least number of messages that reached `max_deliver`. Newer servers keep counting them as redelivered.
-fn exhausted(row: &Row<'_, Consumer>) -> u64 {
-    if !row.get(consumer::MAX_DELIVER).is_ok_and(|most| most > 0) {
-        return 0;
-    }
-    let count = |column| row.get(column).unwrap_or(0);
-    count(consumer::REDELIVERED).saturating_sub(count(consumer::ACK_PENDING))
 }
 
 /// Whether there is evidence that a consumer gave up on messages: it counts them, or it reads all subjects, is past

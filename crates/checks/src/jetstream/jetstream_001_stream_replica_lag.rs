@@ -14,7 +14,7 @@ use crate::jetstream::late::Late;
 use crate::kit::{Hidden, Judged, ON_STREAMS, Outcome, RowCheck, Seen, YOUNG, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Judging, Reading, Reason, millis_between};
+use crate::verdict::{Judging, Phrase, Reading, Reason, Suspicion, Verb, millis_between};
 use crate::words::{number, quantity};
 
 pub(super) static CHECK: Check = Check {
@@ -38,6 +38,9 @@ static SHARE: Threshold = Threshold::percent(
     "smallest lag that is reported, as a share of the stream's messages",
 );
 
+/// Stands in for the messages of a stream of which only the cluster section was pasted.
+const ASSUMED_MESSAGES: u64 = 100_000;
+
 struct StreamReplicaLag;
 
 impl RowCheck for StreamReplicaLag {
@@ -59,7 +62,10 @@ impl RowCheck for StreamReplicaLag {
     fn judge(stream: &Seen<'_, Stream>, members: &mut Members, at: &Judging<'_>) -> Judged {
         let leader = stream.row()?;
         members.update(&stream.context().members, at.context.time);
-        let (last, messages) = (leader.get(stream::LAST_SEQ)?, leader.get(stream::MESSAGES)?);
+        let messages = match leader.get(stream::MESSAGES) {
+            Err(_) if stream.attendance().is_pasted(stream.subject()) => ASSUMED_MESSAGES,
+            messages => messages?,
+        };
         let share = u128::from(messages) * u128::from(at.settings.count(&SHARE)) / 100;
         let share = u64::try_from(share).unwrap_or(u64::MAX);
         let most = share.max(at.settings.count(&MIN_BEHIND)).max(in_flight(&leader)).max(1);
@@ -73,7 +79,7 @@ impl RowCheck for StreamReplicaLag {
             };
             let row = stream.of_server(&server).transpose()?;
             let behind = if let Some(row) = row {
-                last.saturating_sub(row.get(stream::LAST_SEQ)?)
+                leader.get(stream::LAST_SEQ)?.saturating_sub(row.get(stream::LAST_SEQ)?)
             } else {
                 // The leader counts entries. Nearly all hold a message, and some hold thousands.
                 hidden = hidden.or_else(|| Some(stream.attendance().hidden_by(&server)));
@@ -85,6 +91,8 @@ impl RowCheck for StreamReplicaLag {
             }
         }
         if peers == 0 {
+            // A paste without the state may lack the cluster section too.
+            leader.get(stream::MESSAGES)?;
             return Ok(Outcome::NotApplicable);
         }
         if hidden.is_none() || highest > 0 {
@@ -94,7 +102,7 @@ impl RowCheck for StreamReplicaLag {
         let is_passing = Late::are_excused(&late, stream, at)
             || late.iter().all(|one| members.is_new(&one.server, at));
         match hidden {
-            Some(hidden) if late.is_empty() => Err(hidden),
+            Some(hidden) if late.is_empty() => Err(hidden.suspecting(outdated(stream, at))),
             _ if late.is_empty() => Ok(Outcome::Ok),
             _ => {
                 let severity = if is_passing { Severity::Info } else { Severity::Warning };
@@ -104,6 +112,22 @@ impl RowCheck for StreamReplicaLag {
             }
         }
     }
+}
+
+/// The replica that a paste shows furthest behind, although by too small a share of the stream for a finding.
+fn outdated(stream: &Seen<'_, Stream>, at: &Judging<'_>) -> Option<Suspicion> {
+    if !stream.attendance().is_pasted(stream.subject()) {
+        return None;
+    }
+    let peers = stream.row().ok()?.below::<StreamPeer>();
+    let (lag, server) = peers
+        .filter(|peer| matches!(peer.get(StreamPeer::CURRENT), Ok(false)))
+        .filter_map(|peer| peer.get(StreamPeer::LAG).ok().zip(peer.get(StreamPeer::NAME).ok()))
+        .max()?;
+    let behind = format!(", {} behind", quantity(lag, "operation", "operations"));
+    let what = Phrase::from("a lagging replica on ").name(&server).text(&behind);
+    let proof = "run `nats stream info` again in a minute, to see whether the lag shrinks";
+    (lag >= at.settings.count(&MIN_BEHIND)).then(|| Suspicion::new(Verb::HAVE, what, proof))
 }
 
 /// The servers of a stream, each with the time at which it was added, if that was recorded.

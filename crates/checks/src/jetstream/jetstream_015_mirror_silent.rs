@@ -14,7 +14,7 @@ use crate::settings::Threshold;
 use crate::verdict::{
     Claim, Command, Judging, Phrase, Reading, Reason, Suspicion, Verb, millis_between,
 };
-use crate::words::no_less_than;
+use crate::words::{no_less_than, quantity};
 
 pub(super) static CHECK: Check = Check {
     code: "JETSTREAM_015",
@@ -36,6 +36,9 @@ static SILENT: Threshold = Threshold::seconds(
 
 /// A new stream or leader has reached its origins after this time.
 const CONNECTS_MS: i64 = 10_000;
+
+/// Lag from which a pasted mirror or source is mentioned, although it is in contact.
+const LARGE_LAG: u64 = 10_000;
 
 struct MirrorSilent;
 
@@ -66,7 +69,10 @@ fn unreachable(stream: &Seen<'_, Stream>, known: &mut Known) -> Option<Suspicion
         .is_some_and(|(began, now)| (0..CONNECTS_MS).contains(&millis_between(began, now)));
     let is_suspect =
         |origin: &Origin| !origin.error.is_empty() || (origin.is_never_seen && !is_new);
-    let origin = Origin::all(stream, known).ok()?.into_iter().find(is_suspect)?;
+    let all = Origin::all(stream, known).ok()?;
+    let Some(origin) = all.iter().find(|origin| is_suspect(origin)) else {
+        return far_behind(stream, &all);
+    };
     let what = if origin.error.is_empty() {
         Phrase::from("never seen its source ").name(&origin.name)
     } else {
@@ -136,4 +142,14 @@ pub(super) fn silent(
         .detail("silent", all.iter().map(Origin::to_json).collect::<Vec<Value>>())
         .facts(all.into_iter().flat_map(|origin| origin.facts))
         .into()
+}
+
+fn far_behind(stream: &Seen<'_, Stream>, all: &[Origin]) -> Option<Suspicion> {
+    let worst = all.iter().max_by_key(|origin| origin.behind)?;
+    if worst.behind < LARGE_LAG || !stream.attendance().is_pasted(stream.subject()) {
+        return None;
+    }
+    let behind = format!("{} behind its source ", quantity(worst.behind, "message", "messages"));
+    let proof = "run `nats stream info` again in a minute, to see whether the lag shrinks";
+    Some(Suspicion::new(Verb::BE, Phrase::from(behind).name(&worst.name), proof))
 }

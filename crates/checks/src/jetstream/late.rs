@@ -1,6 +1,6 @@
 //! Replicas of a stream that lag, or that their leader has not seen.
 
-use nats_hindsight_model::rows::tables::Stream;
+use nats_hindsight_model::rows::tables::{Peer as _, Stream, StreamPeer};
 use serde_json::Value;
 use smol_str::SmolStr;
 
@@ -43,7 +43,7 @@ impl Late {
         let what = Phrase::from(what).names(&names);
         let search =
             |words: &str| Phrase::from(words).name(name).text(" for \"Catchup for stream\"");
-        let (claim, afterwards) = if stream.attendance().answered(name) {
+        let (claim, afterwards) = if is_running(stream, name) {
             // A full server stops its replicas, and only more room helps them.
             let step = Phrase::from("check the JetStream storage and the disk of ").name(name);
             let claim = Claim::new(Verb::HAVE, what, step)
@@ -74,4 +74,14 @@ impl Late {
     pub(super) fn are_excused(all: &[Self], stream: &Seen<'_, Stream>, at: &Judging<'_>) -> bool {
         all.iter().all(|late| stream.is_excused(&late.server, at))
     }
+}
+
+/// Whether a server answered, or a paste shows that the leader has just heard from it.
+fn is_running(stream: &Seen<'_, Stream>, server: &SmolStr) -> bool {
+    const JUST_NOW_NS: u64 = 5_000_000_000;
+    let mut peers = stream.row().into_iter().flat_map(|row| row.below::<StreamPeer>());
+    let peer = peers.find(|peer| peer.text(StreamPeer::NAME) == Some(server));
+    let is_heard = peer.is_some_and(|it| matches!(it.get(StreamPeer::ACTIVE), Ok(1..JUST_NOW_NS)));
+    stream.attendance().answered(server)
+        || (is_heard && stream.attendance().is_pasted(stream.subject()))
 }

@@ -60,14 +60,14 @@ impl Origin {
         }
         let columns = [stream::MIRROR_LAG.declared(), stream::MIRROR_ACTIVE.declared()];
         // `lag` is what was left when the last message came, so it does not grow while nothing comes.
-        let (missing, is_seen) = still_missing(copy, &row, known)?;
+        let (missing, is_seen) = still_missing(copy, &row, known).unwrap_or((0, false));
         Ok(vec![Self {
             name,
             behind: row.get(stream::MIRROR_LAG)?.max(missing),
-            may_have_more: !is_seen && copies_all(&row)?,
+            may_have_more: !is_seen && copies_all(&row).unwrap_or(true),
             silent_ns: silent_ns(&row, row.get(stream::MIRROR_ACTIVE)?),
             is_never_seen: row.get(stream::MIRROR_ACTIVE)? < 0,
-            error: row.get(stream::MIRROR_ERROR)?,
+            error: row.get(stream::MIRROR_ERROR).unwrap_or_default(),
             facts: copy.facts(&row, &columns),
         }])
     }
@@ -80,7 +80,7 @@ impl Origin {
             may_have_more: false,
             silent_ns: silent_ns(&row.above(), row.get(source::ACTIVE)?),
             is_never_seen: row.get(source::ACTIVE)? < 0,
-            error: row.get(source::ERROR)?,
+            error: row.get(source::ERROR).unwrap_or_default(),
             facts: copy.facts(row, &columns),
         })
     }

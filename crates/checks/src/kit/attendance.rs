@@ -6,7 +6,7 @@ use nats_hindsight_model::View;
 use nats_hindsight_model::census::Census;
 use nats_hindsight_model::epoch::Leave;
 use nats_hindsight_model::events::{Events, Listening};
-use nats_hindsight_model::rows::tables::{JetStream, MetaPeer, jetstream};
+use nats_hindsight_model::rows::tables::{JetStream, MetaPeer, jetstream, stream};
 use nats_hindsight_model::version::generation;
 use smol_str::SmolStr;
 
@@ -44,6 +44,8 @@ pub(crate) struct Attendance {
     without_jetstream: BTreeSet<SmolStr>,
     /// Cluster of each known server.
     clusters: BTreeMap<SmolStr, SmolStr>,
+    /// Names of the streams that responses of the JetStream API tell of.
+    pasted: BTreeSet<SmolStr>,
     /// The client connections of all servers that answered.
     pub(crate) connections: u64,
 }
@@ -94,6 +96,7 @@ impl Attendance {
         }
         // Replies of the JetStream API do not make their server a part of the census.
         for record in view.jsz().iter().filter(|record| record.from_api) {
+            all.pasted.extend(record.rows().filter_map(|row| row.text(stream::NAME).cloned()));
             if let Some((name, cluster)) =
                 record.server.name.clone().zip(record.server.cluster.clone())
             {
@@ -132,6 +135,16 @@ impl Attendance {
                 let members = row.below::<MetaPeer>().filter_map(|row| Member::of(&row).ok());
                 self.members.extend(members.map(|member| (member.name.clone(), member)));
             }
+        }
+    }
+
+    /// Whether somebody saved the info or a report of this stream or its consumers, and so asks about them.
+    pub(crate) fn is_pasted(&self, subject: &Subject) -> bool {
+        match subject {
+            Subject::Stream { stream, .. } | Subject::Consumer { stream, .. } => {
+                self.pasted.contains(stream)
+            }
+            _ => false,
         }
     }
 

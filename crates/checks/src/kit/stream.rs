@@ -316,6 +316,7 @@ fn is_described(told: &ToldRow) -> bool {
     told.read::<Stream>().is_ok_and(|row| {
         row.get(stream::MESSAGES).is_ok()
             || row.get(stream::REPLICAS).is_ok()
+            || row.get(stream::MIRROR).is_ok()
             || row.text(stream::LEADER).is_some_and(|leader| !leader.is_empty())
             || row.below::<StreamPeer>().next().is_some()
     })

@@ -31,6 +31,7 @@ struct UnboundPushConsumer;
 impl RowCheck for UnboundPushConsumer {
     type Table = Consumer;
     type Past = Always;
+    const TOLD_BY: &'static [&'static str] = &["HINT_038"];
     const COLUMNS: &'static [&'static Declared] = &[
         consumer::PUSH_BOUND.declared(),
         consumer::PENDING.declared(),
@@ -50,7 +51,10 @@ impl RowCheck for UnboundPushConsumer {
 
     fn judge(seen: &Seen<'_, Consumer>, always: &mut Always, at: &Judging<'_>) -> Judged {
         let row = seen.row()?;
-        if row.get(consumer::DELIVER_SUBJECT)?.is_empty() || !is_meant_to_run(&row)? {
+        // Text of the `nats` tool does not say whether it is durable, but an ephemeral one would be gone by then.
+        let should_run =
+            is_meant_to_run(&row).unwrap_or_else(|_| !row.get(consumer::PAUSED).unwrap_or(false));
+        if row.get(consumer::DELIVER_SUBJECT)?.is_empty() || !should_run {
             return Ok(Outcome::NotApplicable);
         }
         let is_unbound = !seen.reported(consumer::PUSH_BOUND)? && row.get(consumer::PENDING)? > 0;

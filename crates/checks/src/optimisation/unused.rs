@@ -36,13 +36,16 @@ pub(super) fn abandoned(
     what: &str,
     (since, now): (Timestamp, Timestamp),
 ) -> Result<Bad, Hidden> {
-    let (stream, pending) = (seen.row()?.above::<Stream>(), seen.get(consumer::PENDING)?);
-    let holds_back = effective::removes_acknowledged(&stream)?;
+    let (own, pending) = (seen.row()?.above::<Stream>(), seen.get(consumer::PENDING)?);
+    // A pasted stream is filed under its own leader, or is not in the input at all.
+    let stream =
+        if own.get(stream::RETENTION).is_ok() { own } else { seen.stream().unwrap_or(own) };
+    let holds_back = effective::removes_acknowledged(&stream).unwrap_or(false);
     let step = Phrase::from("check whether any application still needs ").subject();
     let held = if holds_back { ", which the stream must keep" } else { "" };
     let claim = Claim::new(Verb::BE, what, step)
         .run(Command::new("nats consumer info {stream} {consumer}"))
-        .then(remedy(&seen.row()?)?)
+        .then(remedy(&seen.row()?, &stream))
         .detail(format!(
             "no delivery for {}, {}{held}",
             no_less_than(millis_between(since, now)),
@@ -63,17 +66,17 @@ pub(super) fn abandoned(
 }
 
 /// What to do about a consumer without a client, and what deleting it would lose.
-fn remedy(row: &Row<'_, Consumer>) -> Result<String, Hidden> {
-    let resume = match ConsumerRole::of(row)? {
-        ConsumerRole::Sourcing => "reconnect the mirror or source that reads through it",
+fn remedy(row: &Row<'_, Consumer>, of: &Row<'_, Stream>) -> String {
+    let resume = match ConsumerRole::of(row) {
+        Ok(ConsumerRole::Sourcing) => "reconnect the mirror or source that reads through it",
         _ => "start its client",
     };
-    let loss = if row.above::<Stream>().get(stream::RETENTION)? == "interest" {
-        "also removes the messages that no other consumer needs"
-    } else {
-        "loses its position in the stream"
+    let loss = match of.get(stream::RETENTION).as_deref() {
+        Ok("interest") => "also removes the messages that no other consumer needs",
+        Ok(_) => "loses its position in the stream",
+        Err(_) => "loses its position, and on an interest stream its messages",
     };
-    Ok(format!("{resume}. If that was retired, delete the consumer, which {loss}"))
+    format!("{resume}. If that was retired, delete the consumer, which {loss}")
 }
 
 /// Whether a stream has stored no message for this long. `OPT_IDLE_002` also asks whether it is read.

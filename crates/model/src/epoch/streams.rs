@@ -30,7 +30,8 @@ pub struct JszRecord {
 
 impl JszRecord {
     /// The rows of its streams.
-    pub(crate) fn rows(&self) -> impl Iterator<Item = Row<'_, Stream>> {
+    #[doc(hidden)]
+    pub fn rows(&self) -> impl Iterator<Item = Row<'_, Stream>> {
         let whole = Row::<JetStream>::of_reply(TableKind::JetStream, &self.rows);
         whole.below::<Account>().flat_map(|account| account.below())
     }

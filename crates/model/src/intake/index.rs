@@ -74,6 +74,12 @@ impl EpochIndex {
         self.saved().is_some() || self.copy_of() == Some(RedactedLine::SAVED)
     }
 
+    /// The commands and endpoints that its saved documents came from.
+    #[doc(hidden)]
+    pub fn saved_sources(&self) -> impl Iterator<Item = &'static str> {
+        self.saved().into_iter().flat_map(|saved| saved.sources.iter().copied())
+    }
+
     /// Whether nothing says when it was recorded. Its start is then [`UNKNOWN_TIME`](super::UNKNOWN_TIME).
     pub fn is_time_unknown(&self) -> bool {
         self.saved().is_some_and(|saved| saved.is_time_unknown)

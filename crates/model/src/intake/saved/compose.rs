@@ -222,12 +222,20 @@ impl<'a> Server<'a> {
                     .filter_map(|it| account_id(account).zip(stream_name(it)))
             })
             .collect();
-        let mut parts: [BTreeMap<&str, Vec<Node>>; 2] = Default::default();
+        let mut apart: BTreeMap<&str, Vec<Node>> = BTreeMap::new();
+        let mut merged = apart.clone();
         for ((account, name), trees) in streams {
-            let part = &mut parts[usize::from(listed.contains(&(account, &name)))];
-            part.entry(account).or_default().extend(merge::streams(trees));
+            let Some(stream) = merge::streams(trees) else { continue };
+            let is_listed = listed.contains(&(account, &name));
+            if is_listed {
+                merged.entry(account).or_default().push(stream.clone());
+            }
+            // JSZ counts more, but only this reply tells the checks that somebody asks about the consumers.
+            if !is_listed || stream.get("consumer_detail").is_some() {
+                apart.entry(account).or_default().push(stream);
+            }
         }
-        let [apart, listed] = parts.map(jetstream::with_streams);
+        let [apart, listed] = [apart, merged].map(jetstream::with_streams);
         if let Some((jsz, listed)) = jsz.zip(listed) {
             merge::fill(jsz, listed);
         }

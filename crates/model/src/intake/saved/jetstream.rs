@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_bundle::pasted::{Kind, Node, Value};
 
-use super::fields::{account_id, stream_name};
+use super::fields::{account_id, items, stream_name};
 use super::merge::{object_at, value_at};
 use super::piece::Piece;
 
@@ -72,6 +72,8 @@ impl<'a> Known<'a> {
             stream.set("name", value_at(&asset, asset.text("stream_name").unwrap_or(UNKNOWN)));
             stream.set("consumer_detail", list_of(vec![asset]));
             asset = stream;
+        } else {
+            complete_mirror(&mut asset);
         }
         (self.account(asset.text("name")), asset)
     }
@@ -83,6 +85,17 @@ impl<'a> Known<'a> {
         let mut jsz = object_at(&account);
         jsz.set("account_details", list_of(vec![account]));
         jsz
+    }
+}
+
+/// Concludes from the state of a mirror or of sources what the missing configuration says. No stream has both.
+fn complete_mirror(stream: &mut Node) {
+    if !stream.is_open() || stream.get("config.mirror").is_some() {
+        return;
+    }
+    let none = items(stream, "sources").first().map(|source| value_at(source, ""));
+    if let Some(name) = stream.get("mirror.name").cloned().or(none) {
+        stream.set("config.mirror.name", name);
     }
 }
 

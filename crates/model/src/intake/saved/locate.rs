@@ -1,7 +1,7 @@
 //! Finds the file and the line of a value, by the path that evidence gives for it.
 
 use std::cell::{OnceCell, RefCell};
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use foldhash::fast::RandomState;
@@ -17,6 +17,8 @@ use crate::intake::input::InputSource;
 #[derive(Debug)]
 pub(in crate::intake) struct Saved {
     pub(in crate::intake) is_time_unknown: bool,
+    /// What made them, such as `nats server list`.
+    pub(in crate::intake) sources: BTreeSet<&'static str>,
     /// By their numbers: the file of each document, the document if a reply is just that, and the id of its service.
     documents: Vec<(Arc<InputSource>, Option<Document>, String)>,
     replies: Vec<Reply>,
@@ -30,7 +32,8 @@ impl Saved {
                 if piece.is_of_service() { piece.facts.page.clone() } else { String::new() };
             (Arc::clone(&piece.input), whole, instance)
         };
-        Self { is_time_unknown, documents: round.iter().map(document).collect(), replies }
+        let sources = round.iter().map(|piece| piece.source()).collect();
+        Self { is_time_unknown, sources, documents: round.iter().map(document).collect(), replies }
     }
 
     pub(in crate::intake) fn locator(&self) -> Locator<'_> {

@@ -87,6 +87,8 @@ impl Fold<'_> {
         let last = range.last_epoch();
         let caveat =
             last.map(|last| Caveat::of(&report, &self.presences, last)).unwrap_or_default();
+        let pasted = overview::Pasted::of(evidence.recorded.last().copied(), self.figures.sample());
+        let caveat = caveat.about(pasted);
         let assets = self.judged_without_servers(epochs.len().saturating_sub(1));
         overview::complete(
             &mut report,

@@ -55,6 +55,13 @@ impl Suspicions {
             self.0.iter().filter(|(_, (epoch, _))| covers(*epoch))
         {
             let check = checks[*check];
+            let mut telling = check
+                .told_by()
+                .iter()
+                .filter_map(|code| checks.iter().position(|it| it.code == *code));
+            if telling.any(|other| self.0.contains_key(&(other, Arc::clone(subject)))) {
+                continue;
+            }
             // Streams and consumers follow the meta group, and consumers their streams.
             let rank = ["meta group", "stream"].iter().position(|kind| *kind == subject.kind());
             let key = (

@@ -43,7 +43,7 @@ fn nothing_to_check(report: &Report) -> String {
     let nothing =
         "Nothing could be checked, because the input has no monitoring data that can be read.";
     match report.problems.iter().find(|problem| problem.kind == REPORTED_TROUBLE) {
-        Some(trouble) => format!("The input reports an error: {} {nothing}", trouble.text),
+        Some(trouble) => format!("{} The input has no other monitoring data.", trouble.text),
         None => nothing.to_owned(),
     }
 }

@@ -6,6 +6,7 @@ mod damaged;
 mod epochs;
 mod errors;
 mod files;
+mod leads;
 mod moments;
 mod tool;
 mod wrapped;

@@ -58,6 +58,11 @@ pub(super) struct Figures {
 }
 
 impl Figures {
+    /// The sample of the epoch shown.
+    pub(super) fn sample(&self) -> Option<&Sample> {
+        self.last.as_ref().map(|(sample, _)| sample)
+    }
+
     pub(super) fn add(
         &mut self,
         sample: Option<Sample>,

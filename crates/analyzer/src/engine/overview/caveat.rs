@@ -7,6 +7,7 @@ use std::sync::Arc;
 use nats_hindsight_snapshot::Endpoint;
 use smol_str::SmolStr;
 
+use super::pasted::Pasted;
 use super::unread::Unread;
 use crate::engine::roll::{Absence, Absent, Lack, Presence};
 use crate::internal::Trouble;
@@ -32,6 +33,7 @@ pub(crate) struct Caveat {
     only: Option<String>,
     /// The streams and consumers that were judged, if no server was.
     pub(super) judged: Vec<Subject>,
+    pub(super) pasted: Pasted,
 }
 
 impl Caveat {
@@ -54,6 +56,16 @@ impl Caveat {
     /// The same, with what the files hold besides the epochs, and the subjects that stand in for servers.
     pub(crate) fn with(self, unread: &Unread, judged: Vec<Subject>) -> Self {
         Self { unread: unread.clone(), judged, ..self }
+    }
+
+    /// The same, with what was pasted.
+    pub(crate) fn about(self, pasted: Pasted) -> Self {
+        Self { pasted, ..self }
+    }
+
+    /// Whether the input itself states trouble.
+    pub(super) fn has_troubles(&self) -> bool {
+        self.unread.troubles().is_some()
     }
 
     /// Whether a server is missing and may be down. One that nobody asked is only not included.
@@ -124,11 +136,7 @@ impl Caveat {
         let (says, run) = if !names.is_empty() {
             let says = Sentence::from("check the process and the log of ").then(&list(&names));
             (says, Invocation::default())
-        } else if self.unread.troubles().is_some() {
-            ("follow up on the errors that the input reports".into(), Invocation::default())
-        } else if self.unread.files().is_some() {
-            let says =
-                "send the files that could not be read again; `hindsight inspect` lists them";
+        } else if let Some(says) = self.unread.step() {
             (says.into(), Invocation::default())
         } else if self.presence.is_full() && self.only.is_none() {
             return None;
@@ -170,6 +178,13 @@ impl Caveat {
             }
             Lack::Servers { .. } if self.checked().is_some() => return None,
             Lack::Servers { .. } => "No server was checked".into(),
+            Lack::JetStream(names) => Sentence::from("JetStream is disabled")
+                .then(&on(names))
+                .text(": it is not configured, or the server shut it down after a storage error"),
+            Lack::AllBut(_) if (1..=NAMES).contains(&self.pasted.sources.len()) => {
+                let names = list(&self.pasted.sources);
+                format!("Only part of the checks could run on the output of {names}").into()
+            }
             Lack::AllBut(endpoints) if endpoints.is_empty() => {
                 "Only part of the checks could run on this input".into()
             }

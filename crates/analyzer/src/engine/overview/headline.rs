@@ -1,13 +1,15 @@
 //! The headline: the worst event from its cause to its effects, or that the system is healthy.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use super::caveat::{Caveat, joined};
 use super::events::{are_mild, is_advice};
 use super::told::{Told, lasts};
-use super::{logs, news, not_seen, since, totals};
+use super::{logs, news, not_seen, pasted, since, totals};
 use crate::report::{
     Certainty, Finding, Headline, Line, Mark, Sentence, Severity, Story, Subject, SystemReport,
+    Unproven,
 };
 use crate::words::{count, second_beside};
 
@@ -23,11 +25,15 @@ pub(super) fn headline(
 ) -> Headline {
     let lead = events.first().filter(|event| !event.is_advice);
     let is_judged = report.checks.iter().any(|check| check.ok + check.finding > 0);
-    let has_nothing = !is_judged && report.unproven.is_empty() && !report.lacks_state();
+    let has_nothing = !is_judged
+        && report.unproven.is_empty()
+        && !report.lacks_state()
+        && !of_input.has_troubles();
     let nothing = Sentence::from(if has_nothing { "Nothing could be checked." } else { "" });
     let is_urgent = lead.is_some_and(|lead| lead.open && lead.severity > Severity::Info);
     // What is only suspected need not qualify what is proven and urgent.
-    let before = joined(if is_urgent { Sentence::default() } else { unproven(report) }, &nothing);
+    let before =
+        joined(if is_urgent { Sentence::default() } else { unproven(report, of_input) }, &nothing);
     let caveat = joined(before.clone(), &of_input.sentences(&[]));
     let is_clear = caveat.is_empty() && report.unproven.is_empty();
     let is_suggestion = |id: &String| {
@@ -39,13 +45,21 @@ pub(super) fn headline(
             Some(lead) if report.lacks_nats() => {
                 joined(lead.sentence().capitalized().text("."), &caveat)
             }
-            Some(lead) if is_urgent => {
-                with_lead(events, lead, &unconfirmed_outage(report, lead), of_input, false)
-            }
+            Some(lead) if is_urgent => with_lead(
+                events,
+                lead,
+                &unconfirmed_outage(report, lead, of_input),
+                of_input,
+                false,
+            ),
             Some(lead) => {
                 with_lead(events, lead, &before, of_input, is_clear && are_mild(&report.findings))
             }
             None if is_clear => all_clear(report),
+            None if report.unproven.is_empty() && !of_input.has_troubles() => {
+                let state = joined(of_input.pasted.consumers(&of_input.judged), &caveat);
+                joined(state, &without_findings(report, of_input))
+            }
             None => joined(caveat.clone(), &without_findings(report, of_input)),
         },
         also: joined(also(events, report, of_input, is_clear), &known(report)),
@@ -141,24 +155,40 @@ fn without_findings(report: &SystemReport, of_input: &Caveat) -> Sentence {
     if of_input.judged.is_empty() || !report.findings.is_empty() || !report.unproven.is_empty() {
         return Sentence::default();
     }
-    let names = super::Names::among(&of_input.judged);
-    Sentence::from("No findings for ")
-        .then(&names.of(&of_input.judged.iter().collect::<Vec<_>>()))
-        .text(".")
+    of_input.pasted.others(&of_input.judged)
 }
 
-fn unproven(report: &SystemReport) -> Sentence {
-    let Some((first, rest)) = report.unproven.split_first() else { return Sentence::default() };
-    let more = if rest.is_empty() { ".".to_owned() } else { format!(", and {} more.", rest.len()) };
-    Sentence::from("Unconfirmed: ").then(&first.says).text(&more)
+/// The first suspicion. Of pasted consumers that one check suspects, those with the largest backlogs.
+fn unproven(report: &SystemReport, of_input: &Caveat) -> Sentence {
+    let Some(first) = report.unproven.first() else { return Sentence::default() };
+    let backlog = |one: &Unproven| of_input.pasted.backlog(one.subjects.first()?);
+    let mut told = vec![first];
+    if !of_input.judged.is_empty() {
+        told.extend(report.unproven.iter().skip(1).filter(|one| backlog(one).is_some()));
+        told.sort_by_key(|one| (one.code != first.code, backlog(one).map(Reverse)));
+        told.truncate(pasted::CONSUMERS);
+    }
+    let mut says = Sentence::from("Unconfirmed");
+    for (at, one) in told.iter().enumerate() {
+        says = says.text(if at == 0 { ": " } else { "; " }).then(&one.says);
+    }
+    match report.unproven.len() - told.len() {
+        0 => says.text("."),
+        more => says.text(&format!(", and {more} more.")),
+    }
 }
 
 /// A missing meta leader that the input cannot confirm. It could be worse than anything that is confirmed.
-fn unconfirmed_outage(report: &SystemReport, lead: &Told<'_>) -> Sentence {
+/// The state of a pasted consumer is told as well, because that is the question.
+fn unconfirmed_outage(report: &SystemReport, lead: &Told<'_>, of_input: &Caveat) -> Sentence {
+    let mut suspects = report.unproven.iter().flat_map(|one| &one.subjects);
+    if !of_input.judged.is_empty() && suspects.any(|it| of_input.pasted.backlog(it).is_some()) {
+        return unproven(report, of_input);
+    }
     let first = report.unproven.first().and_then(|one| one.subjects.first());
     let is_new = |subject: &&Subject| lead.findings().all(|finding| finding.subject != **subject);
     match first.filter(is_new) {
-        Some(Subject::MetaGroup { .. }) => unproven(report),
+        Some(Subject::MetaGroup { .. }) => unproven(report, of_input),
         _ => Sentence::default(),
     }
 }

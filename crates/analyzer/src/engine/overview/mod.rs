@@ -7,7 +7,7 @@
 //! | `advice` | folds what could be better into a few rows, each with its gain |
 //! | `told`, `chain`, `since`, `impact` | make the clauses, the times and the impact of an event |
 //! | `story`, `sentence`, `news`, `plan`, `good` | tell the worst event with its steps, or what looks good |
-//! | `headline`, `caveat`, `unread`, `not_seen`, `logs`, `range`, `totals` | say what to know first, and what the input lacks |
+//! | `headline`, `caveat`, `pasted`, `unread`, `not_seen`, `logs`, `range`, `totals` | say what to know first, and what the input lacks |
 
 mod advice;
 mod caveat;
@@ -21,6 +21,7 @@ mod logs;
 mod names;
 mod news;
 mod not_seen;
+mod pasted;
 mod plan;
 mod range;
 mod rows;
@@ -37,6 +38,7 @@ pub(super) use advice::Passed;
 pub(super) use caveat::Caveat;
 pub(super) use histories::{Histories, Joins};
 pub(super) use names::Names;
+pub(super) use pasted::Pasted;
 pub(super) use says::put_into_words;
 pub(super) use unread::Unread;
 

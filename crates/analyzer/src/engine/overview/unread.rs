@@ -8,6 +8,9 @@ use nats_hindsight_model::intake::{FileState, Intake, REPORTED_TROUBLE};
 use crate::report::{Input, Sentence};
 use crate::words::count;
 
+/// Most troubles that the headline states.
+const TROUBLES: usize = 2;
+
 /// What the files of a run hold that no epoch does.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Unread {
@@ -29,10 +32,30 @@ impl Unread {
         }
     }
 
-    /// That the input reports errors. The problems of the report quote them.
+    /// The trouble that the input states. The problems of the report have all of it.
     pub(super) fn troubles(&self) -> Option<Sentence> {
-        let problems = count(self.troubles.len(), "problem", "problems");
-        (!self.troubles.is_empty()).then(|| format!("The input itself reports {problems}").into())
+        let mut stated: Vec<String> =
+            self.troubles.iter().take(TROUBLES).map(|text| split(text).0.to_owned()).collect();
+        if self.troubles.len() > TROUBLES {
+            let more = count(self.troubles.len() - TROUBLES, "more problem", "more problems");
+            stated.push(format!("The input shows {more}"));
+        }
+        (!stated.is_empty()).then(|| stated.join(". ").into())
+    }
+
+    /// What to do about the first trouble, or else about the files.
+    pub(super) fn step(&self) -> Option<&str> {
+        if let Some(step) = self.troubles.iter().find_map(|text| split(text).1) {
+            Some(step)
+        } else if self.not_read > 0 {
+            Some("send the files that could not be read again; `hindsight inspect` lists them")
+        } else if self.partly_read > 0 {
+            Some("send the whole output or file; `hindsight inspect` says what is missing")
+        } else if self.troubles.is_empty() {
+            None
+        } else {
+            Some("follow up on the errors that the input reports")
+        }
     }
 
     /// How many files with evidence were not read.
@@ -50,5 +73,17 @@ impl Unread {
             (0, partly) => format!("{} read only in part", files(partly)),
             (unread, partly) => format!("{} not read, and {partly} only in part", files(unread)),
         }))
+    }
+}
+
+/// The statement of a trouble, and its advice: the last of several sentences, if that is one of ours.
+fn split(text: &str) -> (&str, Option<&str>) {
+    const ADVICE: [&str; 4] = ["`nats ", "Run ", "Raise ", "The log "];
+    let text = text.trim_end_matches('.');
+    match text.rsplit_once(". ") {
+        Some((statement, last)) if ADVICE.iter().any(|start| last.starts_with(start)) => {
+            (statement, Some(last))
+        }
+        _ => (text, None),
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use nats_hindsight_model::View;
+use nats_hindsight_model::rows::tables::{JetStream, jetstream};
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
 use smol_str::SmolStr;
 
@@ -23,6 +24,8 @@ pub(crate) enum Lack {
     },
     /// Servers answered only these few endpoints; empty if the input is not just replies to endpoints.
     AllBut(Vec<Endpoint>),
+    /// These servers say that JetStream is disabled, and the input has little else.
+    JetStream(Vec<SmolStr>),
     /// VARZ of these servers is missing.
     Varz(Vec<SmolStr>),
     /// These servers run JetStream, and their JSZ is missing.
@@ -49,7 +52,12 @@ pub(super) fn find(replies: &Replies, view: &View<'_>, checks: &[&'static Check]
     let basic = Endpoints::of(&BASIC).and(needed);
     let has_api_streams = view.jsz().iter().any(|record| record.from_api);
     if basic.count() > 2 && basic.without(answered).count() * 2 > basic.count() {
-        return vec![Lack::AllBut(if has_api_streams { Vec::new() } else { endpoints_in(view) })];
+        let disabled = view
+            .rows::<JetStream>()
+            .filter(|(_, _, row)| row.get(jetstream::DISABLED).unwrap_or(false));
+        let disabled = names(disabled.filter_map(|(id, ..)| replies.servers.get(id)));
+        let rest = Lack::AllBut(if has_api_streams { Vec::new() } else { endpoints_in(view) });
+        return disabled.map(Lack::JetStream).into_iter().chain([rest]).collect();
     }
     let without = |endpoint: Endpoint, applies: fn(&Answering) -> bool| {
         let lacks = |server: &&Answering| applies(server) && !server.answered.contains(&endpoint);

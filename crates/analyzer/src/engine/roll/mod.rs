@@ -72,6 +72,11 @@ impl RollCall {
         presence.absent = absent.iter().filter(|server| server.is_missed).cloned().collect();
         presence.unnamed = absent::unnamed(census, clusters, &absent);
         presence.clusters = absent::clusters(&replies, census, &absent);
+        // A follower names only the leader of the meta group, but counts all members.
+        if !replies.pinged && census.routes.is_empty() && presence.clusters.is_empty() {
+            let known = presence.checked + presence.absent.len();
+            presence.unnamed = presence.unnamed.max(replies.meta_size.saturating_sub(known));
+        }
         presence.ports = absent::ports(census, clusters);
         let seats = seats(&replies, clusters);
         Self { replies, seats, absent, presence, was_gathered: census.was_gathered() }

@@ -26,6 +26,8 @@ pub(crate) struct Replies {
     pub(super) asked: Endpoints,
     /// Members of the meta group, and whether it counts each as current.
     pub(super) meta_peers: BTreeMap<SmolStr, bool>,
+    /// The largest size that a server gives for the meta group.
+    pub(super) meta_size: usize,
     /// Clusters that gateways lead to.
     pub(super) gateways: BTreeSet<SmolStr>,
     pub(super) lacks: Vec<Lack>,
@@ -138,6 +140,8 @@ impl Replies {
         for (_, _, row) in view.rows::<JetStream>() {
             if let Some(leader) = row.text(jetstream::META_LEADER).filter(|name| !name.is_empty()) {
                 self.meta_peers.insert(leader.clone(), true);
+                let size = row.get(jetstream::META_SIZE).unwrap_or(0);
+                self.meta_size = self.meta_size.max(usize::try_from(size).unwrap_or(0));
             }
             for peer in row.below::<MetaPeer>() {
                 // A leader that has not met a peer since its own start does not know its name.

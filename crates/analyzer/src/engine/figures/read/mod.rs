@@ -52,7 +52,7 @@ pub(crate) enum Detail {
 /// One epoch. Accounts are known by id. A part is `None` if the epoch has no data for it.
 pub(crate) struct Sample {
     pub(super) servers: Vec<Server>,
-    pub(super) streams: Streams,
+    pub(crate) streams: Streams,
     pub(super) accounts: Option<Vec<(Subject, AccountValues)>>,
     pub(super) connections: Option<Connections>,
     pub(super) services: Option<Vec<(Subject, ServiceValues)>>,

@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 
 use jiff::Timestamp;
 use nats_hindsight_model::decode::DecodeCache;
-use nats_hindsight_model::intake::{Intake, TextErrors};
+use nats_hindsight_model::intake::{Intake, REPORTED_TROUBLE, TextErrors};
 use nats_hindsight_model::logs::SystemLogs;
 use nats_hindsight_model::platform::{Joined, Platform};
 use nats_hindsight_model::rows::Layout;
@@ -152,7 +152,11 @@ impl Job<'_> {
 
     /// Judges the quoted errors by themselves, if there are any and they belong to no system.
     pub(super) fn judge_errors(&self) -> Option<Judged> {
-        if (self.has_one_system)() || self.intake.quoted_errors().is_empty() {
+        // Trouble that the tool states needs a headline too, even if the input has nothing else.
+        let is_only_trouble = self.intake.epochs.is_empty()
+            && !self.intake.has_logs()
+            && self.intake.problems.iter().any(|problem| problem.kind == REPORTED_TROUBLE);
+        if (self.has_one_system)() || (self.intake.quoted_errors().is_empty() && !is_only_trouble) {
             return None;
         }
         Some(self.without_epochs((quoted::LABEL, vec![quoted::moment()]), None, None))

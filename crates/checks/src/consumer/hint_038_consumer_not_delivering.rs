@@ -43,6 +43,9 @@ static BACKLOG: Threshold = Threshold::count(
 /// A pull client has no request waiting between two fetches.
 const BETWEEN_FETCHES_MS: i64 = 30_000;
 
+/// A smaller backlog of a consumer that is delivering is taken for a burst, unless it lasts.
+const BURST: u64 = 10_000;
+
 const DEFAULT_MAX_ACK_PENDING: u64 = 1000;
 
 const INFO: &str = "nats consumer info {stream} {consumer}";
@@ -119,7 +122,7 @@ impl RowCheck for NotDelivering {
         let suspicion = at_ack_limit(&row, pending)
             .or_else(|| unattended(&row, pending))
             .or_else(|| unacknowledged(&row, least))
-            .or_else(|| behind(&row, pending, least))
+            .or_else(|| behind(&row, pending, least, earlier.is_some()))
             .or_else(|| left_over(seen, &row))
             .or_else(|| never_matched(seen, &row));
         match suspicion {
@@ -235,7 +238,16 @@ fn unacknowledged(row: &Row<'_, Consumer>, least: u64) -> Option<Suspicion> {
     is_retrying.then(|| suspect(row, Verb::BE, "redelivering messages that get no ack"))
 }
 
-fn behind(row: &Row<'_, Consumer>, pending: u64, least: u64) -> Option<Suspicion> {
+fn behind(
+    row: &Row<'_, Consumer>,
+    pending: u64,
+    least: u64,
+    has_lasted: bool,
+) -> Option<Suspicion> {
+    let is_delivering = idle_ms(row).is_some_and(|idle| idle < BETWEEN_FETCHES_MS);
+    if is_delivering && !has_lasted && pending < BURST {
+        return None;
+    }
     let is_late = pending > 0 && is_idle(row, BETWEEN_FETCHES_MS) && !is_within_ack_wait(row);
     (pending >= least || is_late).then(|| suspect(row, Verb::BE, "behind"))
 }

@@ -83,7 +83,12 @@ impl RowCheck for StreamReplicaLag {
             } else {
                 // The leader counts entries. Nearly all hold a message, and some hold thousands.
                 hidden = hidden.or_else(|| Some(stream.attendance().hidden_by(&server)));
-                peer.get(StreamPeer::LAG)?
+                // A paste may show the lag of one replica and not that of another.
+                let Ok(lag) = peer.get(StreamPeer::LAG) else {
+                    hidden = Some(Reason::FieldUnseen.into());
+                    continue;
+                };
+                lag
             };
             highest = highest.max(behind);
             if behind >= most && !peer.get(StreamPeer::CURRENT)? {

@@ -39,8 +39,10 @@ fn waiting() -> String {
 fn a_consumer_gets_its_state_with_numbers() {
     assert_leads(CAUGHT_UP, &["packer is caught up"]);
     assert!(!lead(CAUGHT_UP).contains("No findings"));
-    assert_leads(&waiting(), &["Unconfirmed", "no client pulling", "731", "2h"]);
-    assert_leads(&waiting().replace("2h0m0s", "1s"), &["Unconfirmed", "is behind", "731"]);
+    assert_leads(&waiting(), &["Unconfirmed", "no client pulling", "731", "2 h ago"]);
+    let busy = waiting().replace("2h0m0s", "1s");
+    assert!(lead(&busy).starts_with("Consumer ORDERS > packer has 731 unprocessed"));
+    assert_leads(&busy.replace("731", "73,100"), &["Unconfirmed", "is behind", "73,100"]);
     let paused = waiting() + "  Paused Until: 2026-04-01 08:00:00 (3h0m0s remaining)\n";
     assert_leads(&paused, &["packer is paused", "731"]);
     let failed = CAUGHT_UP.replace("Redelivered Messages: 0", "Redelivered Messages: 9");
@@ -131,7 +133,7 @@ fn an_unnamed_account_that_two_servers_describe_is_one() {
     let info = |server: &str| {
         format!(
             "Connection Information:\nConnected Server ID: N{server}\nConnected Server Name: {server}\n\
-             JetStream Account Information:\nStorage: 9.9 MiB of 10 MiB\nStreams: 2 of Unlimited\n"
+             JetStream Account Information:\nMemory: 0 B of Unlimited\nStorage: 99 MiB of 100 MiB\nStreams: 2 of Unlimited\n"
         )
     };
     let lead = lead(&(info("w1") + &info("w2")));

@@ -44,7 +44,12 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
         all.extend(first_steps(lead, report));
     }
     let is_urgent = serious.first().is_some_and(|lead| lead.open);
-    for one in report.unproven.iter().take(if is_urgent { 1 } else { STEPS }) {
+    let mut suspicions: Vec<&Unproven> = report.unproven.iter().collect();
+    // One second look settles all consumers of a pasted report.
+    if !caveat.judged.is_empty() {
+        suspicions.dedup_by(|next, first| next.code == first.code && next.proof == first.proof);
+    }
+    for one in suspicions.into_iter().take(if is_urgent { 1 } else { STEPS }) {
         all.push(confirm(one, !all.is_empty()));
     }
     let is_told = events.iter().flat_map(Told::findings).any(|finding| caveat.names(finding));

@@ -72,8 +72,11 @@ impl RollCall {
         presence.absent = absent.iter().filter(|server| server.is_missed).cloned().collect();
         presence.unnamed = absent::unnamed(census, clusters, &absent);
         presence.clusters = absent::clusters(&replies, census, &absent);
-        // A follower names only the leader of the meta group, but counts all members.
-        if !replies.pinged && census.routes.is_empty() && presence.clusters.is_empty() {
+        // A follower names only the leader of the meta group, but counts all members. These may be in several
+        // clusters, so routes count more.
+        let has_routes =
+            !census.routes.is_empty() || census.servers.values().any(|it| it.remotes.is_some());
+        if !replies.pinged && !has_routes && presence.clusters.is_empty() {
             let known = presence.checked + presence.absent.len();
             presence.unnamed = presence.unnamed.max(replies.meta_size.saturating_sub(known));
         }

@@ -75,7 +75,7 @@ impl DataFile<'_> {
 
 impl Catalogue {
     /// It is read when it is first needed.
-    #[expect(clippy::expect_used, clippy::missing_panics_doc, reason = "a test reads these files")]
+    #[expect(clippy::expect_used, reason = "a test reads these files")]
     pub fn built_in() -> &'static Self {
         static ALL: LazyLock<Catalogue> =
             LazyLock::new(|| Catalogue::of(BUILT_IN).expect("valid files"));

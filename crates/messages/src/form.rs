@@ -9,6 +9,9 @@ const MAX_VALUE: usize = 400;
 const MAX_FORM: usize = 400;
 const MIN_WORDS: usize = 3;
 
+/// Fewest words of a part that identifies its message.
+const MIN_EXCERPT: usize = 5;
+
 /// What a field holds. That decides whether it may be quoted, and how a redacted copy replaces it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Field {
@@ -123,6 +126,13 @@ impl Form {
 
     pub(crate) fn key(&self) -> &str {
         &self.words[self.key]
+    }
+
+    /// Its longest fixed part alone, if that is a sentence by itself.
+    pub(crate) fn excerpt(&self) -> Option<Self> {
+        let words = self.key().trim_matches(|it: char| !it.is_alphanumeric());
+        let is_sentence = !self.fields.is_empty() && words.split(' ').count() >= MIN_EXCERPT;
+        is_sentence.then(|| Self { words: vec![words.to_owned()], fields: Vec::new(), key: 0 })
     }
 
     pub(crate) fn fixed_length(&self) -> usize {

@@ -1,6 +1,7 @@
 //! Finds the forms of the catalogue in a text, in one pass for all of them.
 
 use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use aho_corasick::{AhoCorasick, AhoCorasickKind, BuildError};
@@ -39,6 +40,7 @@ pub(crate) struct Pattern {
     form: Form,
     is_log: bool,
     is_distinctive: bool,
+    is_excerpt: bool,
 }
 
 impl Pattern {
@@ -49,15 +51,38 @@ impl Pattern {
             let form = Form::parse(text).map_err(|why| format!("{text:?}: {why}"))?;
             let is_log = number < entry.log.len();
             let is_distinctive = if is_log {
-                let has_term = TERMS.iter().any(|term| form.mentions(term));
-                form.fixed_length() >= if has_term { DISTINCTIVE_WITH_TERM } else { DISTINCTIVE }
+                is_distinctive(&form)
             } else {
                 number < entry.log.len() + entry.error.len()
             };
-            all.push(Self { entry: at, form, is_log, is_distinctive });
+            all.push(Self { entry: at, form, is_log, is_distinctive, is_excerpt: false });
         }
         Ok(all)
     }
+}
+
+fn is_distinctive(form: &Form) -> bool {
+    let has_term = TERMS.iter().any(|term| form.mentions(term));
+    form.fixed_length() >= if has_term { DISTINCTIVE_WITH_TERM } else { DISTINCTIVE }
+}
+
+/// People often quote a message without its values. Its longest part then counts, if no other entry has these words.
+fn excerpts(patterns: &[Pattern]) -> Vec<Pattern> {
+    let mut entries: BTreeMap<&str, BTreeSet<usize>> = BTreeMap::new();
+    for pattern in patterns {
+        entries
+            .entry(pattern.form.key().trim_matches(|it: char| !it.is_alphanumeric()))
+            .or_default()
+            .insert(pattern.entry);
+    }
+    let excerpt = |pattern: &Pattern| {
+        let form = pattern
+            .form
+            .excerpt()
+            .filter(|form| is_distinctive(form) && entries[form.key()].len() == 1)?;
+        Some(Pattern { form, is_excerpt: true, ..*pattern })
+    };
+    patterns.iter().filter(|it| it.is_distinctive).filter_map(excerpt).collect()
 }
 
 #[derive(Debug)]
@@ -67,7 +92,8 @@ pub(crate) struct Index {
 }
 
 impl Index {
-    pub(crate) fn of(patterns: Vec<Pattern>) -> Result<Self, BuildError> {
+    pub(crate) fn of(mut patterns: Vec<Pattern>) -> Result<Self, BuildError> {
+        patterns.extend(excerpts(&patterns));
         let keys = patterns.iter().map(|pattern| pattern.form.key());
         let keys = AhoCorasick::builder().kind(Some(AhoCorasickKind::ContiguousNFA)).build(keys)?;
         Ok(Self { keys, patterns })
@@ -107,7 +133,9 @@ impl Catalogue {
         let mut candidates = Vec::new();
         for key in self.index.keys.find_overlapping_iter(&text).take(MAX_CANDIDATES) {
             let pattern = &self.index.patterns[key.pattern().as_usize()];
-            if setting == Setting::Anywhere && !pattern.is_distinctive {
+            if (setting == Setting::Anywhere && !pattern.is_distinctive)
+                || (is_logged && pattern.is_excerpt)
+            {
                 continue;
             }
             let Some(found) = pattern.form.around(&text, key.start(), is_logged) else { continue };

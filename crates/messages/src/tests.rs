@@ -66,6 +66,12 @@ fn everyday_words_and_chosen_names_are_no_messages() {
 }
 
 #[test]
+fn a_message_is_found_without_its_values() {
+    let text = "we keep seeing Dropping messages due to excessive stream ingest rate on our nodes";
+    assert_eq!(Catalogue::built_in().search(text, Setting::Anywhere).len(), 1);
+}
+
+#[test]
 fn a_mistake_in_a_file_is_named() {
     let entry = "[[message]]\nname = 'sealed'\nfamily = 'accounts'\nerror = ['vault is sealed']\nsays = 'it is sealed'\n";
     assert!(own(entry).is_ok());

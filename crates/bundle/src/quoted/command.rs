@@ -25,6 +25,7 @@ pub(super) struct Attempt {
     pub(super) action: Action,
     /// The number of further lines that may belong to it.
     reach: u32,
+    pub(super) is_command: bool,
 }
 
 impl Attempt {
@@ -32,7 +33,8 @@ impl Attempt {
     pub(super) fn advance(&mut self, line: u32, text: &str, lower: &str) {
         let continues = text.starts_with([' ', '\t']) || lower.starts_with("caused by");
         if let Some(command) = Command::parse(text.trim()) {
-            *self = Self { line, reach: REACH, ..Self::of_command(&command, text) };
+            *self =
+                Self { line, reach: REACH, is_command: true, ..Self::of_command(&command, text) };
         } else if lower.starts_with("traceback (") && self.reach == 0 {
             *self = Self { line, reach: REACH, ..Self::default() };
         } else if text.starts_with("$ ") || (self.reach == 0 && !continues) {

@@ -123,6 +123,10 @@ impl<'a> Search<'a> {
         {
             pending.action = self.attempt.action;
         }
+        // The tool prints mistakes in its arguments without its name.
+        let named = (self.attempt.is_command && text.starts_with("error: "))
+            .then(|| format!("nats: {text}"));
+        let text = named.as_deref().unwrap_or(text);
         passage::split(text, &mut |passage| {
             if let Some(quote) = quote::find(passage, (self.catalogue)()) {
                 self.found(quote, number);

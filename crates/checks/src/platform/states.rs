@@ -53,23 +53,7 @@ pub(super) fn stuck<'a>(workload: &'a Workload, pod: &Pod) -> Option<Cause<'a>> 
         .iter()
         .any(|it| it.name == "PodScheduled" && !it.is_true && it.reason == "Unschedulable")
     {
-        let step = named("read in the events of ").text(" why no node can take it");
-        let says = named("").text(" is Unschedulable, with image ").name(&main.image);
-        let cited = cite(
-            "reason",
-            "Unschedulable",
-            (Kind::Pod, &pod.meta),
-            "status.conditions[type=PodScheduled].reason",
-        );
-        return Some(
-            Cause::new(
-                (workload, name),
-                "Unschedulable",
-                says,
-                remedy(step, on_pod("describe", workload, name)),
-            )
-            .citing([cited]),
-        );
+        return Some(unschedulable(workload, pod, &main.image));
     }
     if is_running(main) {
         return None;
@@ -108,6 +92,27 @@ pub(super) fn stuck<'a>(workload: &'a Workload, pod: &Pod) -> Option<Cause<'a>> 
         &in_status(waiting, "state.waiting.reason"),
     );
     Some(Cause::new((workload, name), &waiting.waiting, says, remedy).citing([cited]))
+}
+
+fn unschedulable<'a>(workload: &'a Workload, pod: &Pod, image: &str) -> Cause<'a> {
+    let name = &pod.meta.name;
+    let named = |before: &str| pod_named(before, workload, name);
+    let step = named("read in the events of ").text(" why no node can take it");
+    let says = named("").text(" is Unschedulable, with image ").name(image);
+    let cited = cite(
+        "reason",
+        "Unschedulable",
+        (Kind::Pod, &pod.meta),
+        "status.conditions[type=PodScheduled].reason",
+    );
+
+    Cause::new(
+        (workload, name),
+        "Unschedulable",
+        says,
+        remedy(step, on_pod("describe", workload, name)),
+    )
+    .citing([cited])
 }
 
 /// The node of a pod does not report any more.

@@ -8,7 +8,9 @@ use super::says::subjects;
 use super::steps;
 use super::told::{Clause, Told, lasts};
 use crate::internal::Relation;
-use crate::report::{Finding, Invocation, Piece, Sentence, Severity, Step, SystemReport, Unproven};
+use crate::report::{
+    Finding, Invocation, Piece, Sentence, Severity, Step, Subject, SystemReport, Unproven,
+};
 
 /// Most steps.
 const STEPS: usize = 3;
@@ -39,7 +41,9 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
     }
     // Somebody who quotes an error asks what to do about it, however mild it is.
     if let ([], [lead, ..]) = (serious, mild)
-        && lead.findings().any(|it| QUOTED.contains(&it.trouble))
+        && lead
+            .findings()
+            .any(|it| QUOTED.contains(&it.trouble) || it.claim.circumstances().meaning.is_some())
     {
         all.extend(first_steps(lead, report));
     }
@@ -52,8 +56,13 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
     for one in suspicions.into_iter().take(if is_urgent { 1 } else { STEPS }) {
         all.push(confirm(one, !all.is_empty()));
     }
+    let has_cause = serious.first().is_some_and(|lead| {
+        lead.findings().any(|it| {
+            it.claim.circumstances().meaning.as_ref().is_some_and(|it| it.specificity > 1)
+        })
+    });
     let is_told = events.iter().flat_map(Told::findings).any(|finding| caveat.names(finding));
-    if report.lacks_nats() || (!is_urgent && !is_told) {
+    if report.lacks_nats() || (!is_urgent && !is_told && !has_cause) {
         all.extend(caveat.first_step());
     }
     if all.is_empty() {
@@ -169,6 +178,9 @@ fn further_steps(event: &Told<'_>, end: &str) -> Vec<Step> {
 fn named_step(event: &Told<'_>, report: &SystemReport) -> Option<Step> {
     let step = first_steps(event, report).into_iter().next()?;
     let finding = event.findings().find(|finding| step.finding.as_ref() == Some(&finding.id))?;
+    if Subject::is_stand_in(finding.subject.short_name()) && QUOTED.contains(&finding.trouble) {
+        return Some(step);
+    }
     if step.says.pieces().iter().any(|piece| matches!(piece, Piece::Name(_))) {
         return Some(step);
     }

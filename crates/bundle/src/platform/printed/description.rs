@@ -170,7 +170,7 @@ impl Description {
             "Reason" => pod.reason = word(value),
             "IP" if value.parse::<std::net::IpAddr>().is_ok() => pod.ips = vec![value.into()],
             "Controlled By" if front != "ReplicaSet" => {
-                pod.meta.owner = Some((word(front), name(back)))
+                pod.meta.owner = Some((word(front), name(back)));
             }
             _ => {}
         }
@@ -218,7 +218,7 @@ impl Description {
             ("Reason", Part::Waiting, _) => container.waiting = word(value),
             ("Reason", Part::Run, Some(run)) => run.reason = word(value),
             ("Exit Code", Part::Run, Some(run)) => {
-                run.exit_code = value.parse().ok().or(run.exit_code)
+                run.exit_code = value.parse().ok().or(run.exit_code);
             }
             ("Started", Part::Run, Some(run)) => run.started = time(value),
             ("Finished", Part::Run, Some(run)) => run.finished = time(value),

@@ -69,7 +69,7 @@ fn set_status(status: &str, pod: &mut Pod, container: &mut Container) {
         "Completed" if container.restarts == 0 => pod.phase = "Succeeded".into(),
         "Evicted" => (pod.phase, pod.reason) = ("Failed".into(), status.into()),
         "OOMKilled" => {
-            container.runs.push(Run { reason: status.into(), exit_code: Some(137), ..run })
+            container.runs.push(Run { reason: status.into(), exit_code: Some(137), ..run });
         }
         "Terminating" | "Error" | "Completed" | "Unknown" => pod.reason = status.into(),
         _ => match status.split_once(':') {

@@ -23,6 +23,9 @@ const DISTINCTIVE_WITH_TERM: usize = 20;
 const TERMS: [&str; 8] =
     ["jetstream", "leafnode", "raft", "nats", "metalayer", "metafile", "catchup", " > "];
 
+const PARTS: [&str; 8] =
+    ["stream", "consumer", "subject", "subscription", "bucket", "responders", "account", "leaf"];
+
 /// Where a text comes from. That decides which forms count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Setting {
@@ -64,6 +67,30 @@ impl Pattern {
 fn is_distinctive(form: &Form) -> bool {
     let has_term = TERMS.iter().any(|term| form.mentions(term));
     form.fixed_length() >= if has_term { DISTINCTIVE_WITH_TERM } else { DISTINCTIVE }
+}
+
+/// Whether a text ends with the connection, Raft group or store that the server puts before a message.
+fn ends_with_scope(before: &str) -> bool {
+    if let Some(scope) = before.strip_suffix("] ") {
+        return scope
+            .rsplit_once(" [")
+            .is_some_and(|(name, _)| name.ends_with("filestore") || name.ends_with("raft"));
+    }
+    let id = before
+        .strip_suffix(" - ")
+        .unwrap_or_default()
+        .trim_end_matches(|it: char| it.is_ascii_digit());
+    [" - cid:", " - rid:", " - gid:", " - lid:", " - wid:", " - mid:"]
+        .iter()
+        .any(|kind| id.ends_with(kind))
+}
+
+/// Whether a writer has put a message about a part of NATS into backticks by itself.
+fn is_set_off(form: &Form, before: &str, after: &str) -> bool {
+    before.ends_with('`')
+        && after.starts_with('`')
+        && form.key().split(' ').count() > 2
+        && PARTS.iter().any(|part| form.mentions(part))
 }
 
 /// People often quote a message without its values. Its longest part then counts, if no other entry has these words.
@@ -133,14 +160,17 @@ impl Catalogue {
         let mut candidates = Vec::new();
         for key in self.index.keys.find_overlapping_iter(&text).take(MAX_CANDIDATES) {
             let pattern = &self.index.patterns[key.pattern().as_usize()];
-            if (setting == Setting::Anywhere && !pattern.is_distinctive)
-                || (is_logged && pattern.is_excerpt)
-            {
+            if is_logged && pattern.is_excerpt {
                 continue;
             }
             let Some(found) = pattern.form.around(&text, key.start(), is_logged) else { continue };
             let begins = found.range.start == 0;
-            if pattern.is_log && !begins && !pattern.is_distinctive {
+            let (before, after) = (&text[..found.range.start], &text[found.range.end..]);
+            let counts = pattern.is_distinctive
+                || (setting != Setting::Anywhere && (begins || !pattern.is_log))
+                || (!is_logged
+                    && (ends_with_scope(before) || is_set_off(&pattern.form, before, after)));
+            if !counts {
                 continue;
             }
             let fixed_length = pattern.form.fixed_length();

@@ -72,6 +72,16 @@ fn a_message_is_found_without_its_values() {
 }
 
 #[test]
+fn a_short_message_counts_behind_its_scope_or_in_backticks() {
+    for text in [
+        "it logs Filestore [A] WriteFullState took 3m2s and stops",
+        "every call ends with `stream not found` now",
+    ] {
+        assert_eq!(Catalogue::built_in().search(text, Setting::Anywhere).len(), 1, "{text}");
+    }
+}
+
+#[test]
 fn a_mistake_in_a_file_is_named() {
     let entry = "[[message]]\nname = 'sealed'\nfamily = 'accounts'\nerror = ['vault is sealed']\nsays = 'it is sealed'\n";
     assert!(own(entry).is_ok());

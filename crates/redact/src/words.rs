@@ -4,6 +4,7 @@ use std::collections::HashSet;
 use std::sync::LazyLock;
 
 use foldhash::fast::RandomState;
+use nats_hindsight_messages::{Catalogue, Entry};
 use nats_hindsight_model::logs::CATALOGUE;
 use nats_hindsight_snapshot::Endpoint;
 
@@ -127,7 +128,11 @@ pub(crate) fn may_be_written(word: &str) -> bool {
             .map(|(word, _)| word)
             .collect()
     });
-    PARTS.contains(word) || is_fixed(word)
+    static OF_MESSAGES: LazyLock<HashSet<&str, RandomState>> = LazyLock::new(|| {
+        let forms = Catalogue::built_in().entries().iter().flat_map(Entry::forms);
+        forms.flat_map(words_of).map(|(word, _)| word).collect()
+    });
+    PARTS.contains(word) || is_fixed(word) || OF_MESSAGES.contains(word)
 }
 
 /// Whether a term is a number, a size or a duration such as `1m30.5s`, with at most so many digits before each point.

@@ -189,7 +189,7 @@ const ADDED: &[(&str, &[&str])] = &[
     ("META_002", &["JS_META_LEADER"]),
     ("META_003", META_GROUP),
     ("META_004", &["META_SNAPSHOT_AT"]),
-    ("META_005", &["NAME", "CONSUMERS"]),
+    ("META_005", &["NAME", "streams.CONSUMERS"]),
     ("META_006", META_GROUP),
     ("META_001", &["ACTIVE"]),
     ("META_006", &["ACTIVE", "meta-peers.NAME"]),

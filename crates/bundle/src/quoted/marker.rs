@@ -50,7 +50,9 @@ fn has_error_word(lower: &str) -> bool {
 
 /// Whether a line says that something to do with NATS failed, in whatever order.
 pub(super) fn is_complaint(lower: &str) -> bool {
-    [" nats ", "jetstream", " js.", ":4222"].iter().any(|it| lower.contains(it))
+    [" nats ", "jetstream", " js.", ":4222", "port 4222", "port = 4222"]
+        .iter()
+        .any(|it| lower.contains(it))
         && has_error_word(lower)
 }
 
@@ -104,7 +106,7 @@ fn of_tool(text: &str) -> Option<Range<usize>> {
 
 /// The class of an exception of a client library, where a message follows it.
 fn exception(text: &str, lower: &str) -> Option<Range<usize>> {
-    text.match_indices(": ").find_map(|(end, _)| {
+    text.match_indices(": ").chain(text.match_indices(" \"")).find_map(|(end, _)| {
         let start =
             text[..end].trim_end_matches(|it: char| it.is_ascii_alphanumeric() || it == '.').len();
         let is_ours =

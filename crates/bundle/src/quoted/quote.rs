@@ -8,7 +8,7 @@ use super::marker::{self, Code, Kind, Marker};
 use super::passage::Passage;
 
 /// Most bytes between two parts of one error.
-const MAX_GAP: usize = 100;
+const MAX_GAP: usize = 250;
 
 /// Most characters that are quoted of an error that the catalogue lacks.
 const MAX_UNKNOWN: usize = 200;
@@ -119,6 +119,7 @@ fn stands_out(text: &str, found: &Match<'_>) -> bool {
     let is_quoted = before.ends_with(['"', '`']) && after.starts_with(['"', '`']);
     is_quoted && text[found.range.clone()].split(' ').count() > 2
         || after.split_whitespace().next().is_some_and(|it| it.ends_with(":4222"))
+        || before.ends_with(": ") && after.contains(" 4222")
 }
 
 /// Whether source code uses the name of an exception as a type or a value.

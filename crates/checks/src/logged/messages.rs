@@ -14,6 +14,8 @@ use crate::server::hint_035_logged_error::UNKNOWN_LINES;
 use crate::verdict::{Claim, Episode, Hearing, Phrase, Verb};
 use crate::words::{duration_ms, quantity};
 
+const CHOSEN_LINES: u64 = 30;
+
 /// The kinds of line that end with an error, which knows better what to do than their rule.
 const WITH_CAUSE: [Kind; 14] = [
     Kind::Fatal,
@@ -38,6 +40,14 @@ pub(super) fn with_cause(burst: &Burst) -> Option<Explanation<'static, '_>> {
         return None;
     }
     let known = burst.explanation()?;
+    // The steps of an API error are for the client that made the request, and a downgrade has its own.
+    if (burst.kind == Kind::SourceFailed
+        && !known.advice().codes.is_empty()
+        && known.advice().specificity < Specificity::Cause)
+        || burst.class == "it needs a newer server"
+    {
+        return None;
+    }
     let is_cause = match known.advice().specificity {
         Specificity::Symptom => false,
         Specificity::Normal => {
@@ -63,8 +73,10 @@ pub(crate) fn logged_errors(scene: &Scene, out: &mut Hearing<'_>) {
     for server in &scene.servers {
         out.watched(seat(server), server);
         let mut alike: BTreeMap<_, Vec<&Burst>> = BTreeMap::new();
-        for burst in
-            server.all_bursts().iter().filter(|it| may_be_trouble(it) && !is_leaving(server, it))
+        for burst in server
+            .all_bursts()
+            .iter()
+            .filter(|it| may_be_trouble(it) && (is_chosen(server) || !is_leaving(server, it)))
         {
             alike.entry((burst.kind, &burst.class, burst.cause())).or_default().push(burst);
         }
@@ -85,6 +97,12 @@ pub(crate) fn logged_errors(scene: &Scene, out: &mut Hearing<'_>) {
             }
         }
     }
+}
+
+/// Whether somebody picked a few lines from the middle of a log, and so asks about them even if they are routine.
+fn is_chosen(server: &Server) -> bool {
+    server.runs.iter().all(|run| !run.has_start)
+        && server.runs.iter().map(|run| run.lines).sum::<u64>() <= CHOSEN_LINES
 }
 
 fn may_be_trouble(burst: &Burst) -> bool {
@@ -111,7 +129,9 @@ impl Lines<'_> {
     /// Whether it began and ended around a start or a shutdown.
     fn is_at_restart(&self, restarts: &Restarts) -> bool {
         let is_near = |time: i64| restarts.any_between(time - MINUTE, time + MINUTE);
-        is_near(self.bursts[0].first.time) && is_near(self.last_time())
+        // How long the other kinds may go on is for their rules to say.
+        let has_rule = !matches!(self.bursts[0].kind, Kind::Other | Kind::Unknown);
+        is_near(self.bursts[0].first.time) && (has_rule || is_near(self.last_time()))
     }
 
     fn explained(&self, known: &Explanation<'static, '_>, restarts: &Restarts) -> Option<Episode> {
@@ -124,8 +144,11 @@ impl Lines<'_> {
             first.kind.entry().normal == Normal::AtRestarts
                 || known.matches().any(|it| it.entry.at_restarts)
         };
-        if is_routine && self.is_at_restart(restarts) {
-            return None;
+        if (is_routine && self.is_at_restart(restarts)) || is_leaving(self.server, first) {
+            if !is_chosen(self.server) {
+                return None;
+            }
+            severity = Severity::Info;
         }
         let longest = self.bursts.iter().map(|burst| burst.most).max().unwrap_or(0);
         let most_lines = self.bursts.iter().map(|burst| burst.count).max().unwrap_or(0);

@@ -1,12 +1,18 @@
 //! The law on lost replies where each check fires. Most checks find nothing in any recording, so only
 //! their cases show whether a lost reply can hide a finding.
 
+use std::ops::ControlFlow;
+
 use nats_hindsight_analyzer::check::Check;
 use nats_hindsight_analyzer::registry;
+use nats_hindsight_analyzer::{Limits, Source, open};
 use nats_hindsight_tests::cases::{self, Case};
 use nats_hindsight_tests::workers::on_all_cores;
 
 use super::{Judge, lost};
+
+/// This check judges only pasted consumers. These lose lines instead of replies.
+const OF_PASTES: &str = "HINT_038";
 
 /// What breaks the law in a case; `None` if its epochs have no finding that a loss could hide.
 fn violations(case: &Case) -> Option<Vec<String>> {
@@ -30,7 +36,9 @@ fn assert_law_on_cases(per_check: usize) {
     // `CASE=SERVER_011` runs those of one check.
     let wanted = std::env::var("CASE").unwrap_or_default();
     let mut checks = registry::all();
-    checks.retain(|check| check.reads_epochs() && check.code.contains(&wanted));
+    checks.retain(|check| {
+        check.reads_epochs() && check.code != OF_PASTES && check.code.contains(&wanted)
+    });
     assert!(!checks.is_empty(), "no check has {wanted:?} in its code");
     let wrong = on_all_cores(&checks, |check: &&Check| {
         let own = cases.iter().filter(|case| case.code == check.code);
@@ -42,6 +50,27 @@ fn assert_law_on_cases(per_check: usize) {
     });
     let wrong = wrong.concat();
     assert!(wrong.is_empty(), "{} wrong:\n{}", wrong.len(), wrong.join("\n"));
+}
+
+#[test]
+fn a_paste_that_is_cut_short_does_not_clear_a_consumer() {
+    let mut judged = 0;
+    for case in cases::all().iter().filter(|case| case.code == OF_PASTES && case.kind == "fires") {
+        let file = std::fs::read_to_string(&case.path).unwrap();
+        let Some(text) = file.split("\"\"\"").nth(1) else { continue };
+        let judge = Judge::with_options(case.options().unwrap(), false);
+        for (end, _) in text.match_indices(['\n', ',']) {
+            let paste =
+                Source::Held { name: "paste".to_owned(), bytes: text.as_bytes()[..=end].into() };
+            let intake =
+                open(&[paste], &Limits::default(), &|_, _| ControlFlow::Continue(())).unwrap();
+            for row in judge.judge(&intake).log {
+                assert_ne!(row.verdict, "ok", "{}", &text[..end]);
+                judged += 1;
+            }
+        }
+    }
+    assert!(judged > 2, "{judged}");
 }
 
 #[test]

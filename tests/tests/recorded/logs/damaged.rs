@@ -68,11 +68,10 @@ fn the_line_after_a_torn_one_counts_unless_a_client_may_have_written_it() {
     let torn = of("[INF] JetStream cluster new str");
     assert_eq!(codes(&torn), "SERVER_014");
     assert!(torn.to_string().contains("line 6 is torn"));
-    for front in [
-        "[ERR] 10.0.0.9:5000 - cid:7 - \"v1:go:",
-        "[WRN] Auth callout service returned an error: no user ",
-        "[TRC] 10.0.0.9:5000 - cid:7 - <<- [PUB \0\0",
-    ] {
+    assert_eq!(codes(&of("[WRN] Auth callout service returned an error: no user ")), "-HINT_035");
+    for front in
+        ["[ERR] 10.0.0.9:5000 - cid:7 - \"v1:go:", "[TRC] 10.0.0.9:5000 - cid:7 - <<- [PUB \0\0"]
+    {
         assert_eq!(codes(&of(front)), "", "{front}");
     }
 }

@@ -48,6 +48,12 @@ fn a_single_line_is_explained_first() {
 }
 
 #[test]
+fn a_table_of_a_profile_is_no_stack() {
+    let row = "  3MB  9.00% 50.00%  3MB  9.00%  github.com/nats-io/nats-server/v2/server.(*client).parse\n";
+    assert_eq!(run(folder([("ticket.md", row)]), &["analyze", "."]).code, 3);
+}
+
+#[test]
 fn a_duration_decides_the_severity() {
     let of = |took: &str| {
         codes(&report(

@@ -108,7 +108,8 @@ fn is_code(text: &str) -> bool {
 /// What follows some words. An unknown wrapper may stand before them, but no quote: a client may have chosen its content.
 fn behind<'a>(text: &'a str, words: &str) -> Option<&'a str> {
     let (before, rest) = text.split_once(words)?;
-    (!before.contains(['"', '\''])).then_some(rest)
+    // The rows of `pprof -top` have percentages before the function, and are no stack.
+    (!before.contains(['"', '\'', '%'])).then_some(rest)
 }
 
 fn goroutine(text: &str) -> Option<StackLine> {

@@ -6,8 +6,6 @@ use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::Sentence;
 use nats_hindsight_messages::{Entry, Explanation, Part};
 
-
-
 fn joined(parts: &[Part<'_>]) -> String {
     plain::shown(&parts.iter().map(|part| part.as_str()).collect::<String>())
 }

@@ -39,6 +39,13 @@ fn says_nothing_new(damaged: &Node, whole: &[Node]) -> bool {
     })
 }
 
+/// Composed output of `nats server check` and `stream-check`.
+const CHECKS: &[&str] = &[
+    "CRITICAL MAIL Crit:1 lagged Warn:old OK:3 peers | peers=3\n",
+    "MAIL: WARNING\n\nStatus Detail\n\n│ Status │ Message │\n│ Warning │ old │\n",
+    "|Stream Replica|Raft|Status|\n|AA|S-1|IN SYNC|\n|BB|S-2|UNSYNCED|\n",
+];
+
 const PIECES: &[&str] = &[
     "\n",
     "│",
@@ -109,10 +116,9 @@ proptest! {
 
     #[test]
     fn any_damage_keeps_every_line_number_within_the_text(
-        text in any::<Index>(),
+        mut text in prop_oneof![3 => select(&TEXTS[..]), 1 => select(CHECKS).prop_map(str::to_owned)],
         edits in prop::collection::vec((any::<Index>(), 0_usize..30, select(PIECES)), 1..12),
     ) {
-        let mut text = text.get(&TEXTS).clone();
         for (at, length, piece) in edits {
             let start = text.floor_char_boundary(at.index(text.len()));
             text.replace_range(start..text.floor_char_boundary(start + length), piece);

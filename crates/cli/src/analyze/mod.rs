@@ -272,8 +272,13 @@ fn options(
     inputs.add(loader.files());
     select::apply(loader.rules(), &args.check, &args.skip, &mut options.settings)?;
     if let Some(path) = &args.baseline {
-        options.settings.exceptions.baseline =
-            baseline::known(path, &options.checks, &options.settings, loader.rules().messages(), inputs)?;
+        options.settings.exceptions.baseline = baseline::known(
+            path,
+            &options.checks,
+            &options.settings,
+            loader.rules().messages(),
+            inputs,
+        )?;
     }
     Ok(Options { threads: args.threads.map(usize::from), ..options })
 }

@@ -72,7 +72,8 @@ pub(super) fn segments<'t>(text: &'t str, found: &[Match<'_>]) -> Vec<(Segment, 
     all
 }
 
-/// A text without its hidden fields, and without the quoted parts and structs that no form accounts for.
+/// A text that has passed the gate for secrets, without its hidden fields, the queries of URLs, and the quoted parts
+/// and structs that no form accounts for.
 pub(super) fn by_fields(text: &str, found: &[Match<'_>]) -> String {
     let (mut safe, mut masked) = (String::new(), String::new());
     for (segment, part) in segments(text, found) {
@@ -89,7 +90,7 @@ pub(super) fn by_fields(text: &str, found: &[Match<'_>]) -> String {
             _ => safe.push_str(part),
         }
     }
-    quotable(Content::Url, &safe).into_owned()
+    if safe.contains('?') { quotable(Content::Url, &safe).into_owned() } else { safe }
 }
 
 /// The part of a text that may be kept.

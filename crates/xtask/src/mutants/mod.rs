@@ -41,7 +41,7 @@ pub(crate) struct Mutants {
 /// The verdicts of a check that are replaced together: `ok` by another verdict, all others by `ok`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Mutant {
-    /// `epochs`, `logs` or `pods`.
+    /// `epochs`, `logs`, `pods` or `texts`.
     source: &'static str,
     verdict: &'static str,
     /// The kind of a finding, if the check has several.
@@ -158,6 +158,7 @@ mod tests {
             sources.extend(check.reads_epochs().then_some("epochs"));
             sources.extend(check.log_rule().map(|_| "logs"));
             sources.extend(check.platform_rule().map(|_| "pods"));
+            sources.extend(check.error_rule().map(|_| "texts"));
             let wrapped = WrappedCheck::new(check);
             for case in cases.iter().filter(|case| case.code == check.code && case.kind == "fires")
             {

@@ -5,10 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
 use nats_hindsight_model::View;
+use nats_hindsight_model::intake::TextErrors;
 use nats_hindsight_model::logs::Scene;
 use nats_hindsight_model::platform::Workload;
 use nats_hindsight_verdict::check::{Check, Scan};
 use nats_hindsight_verdict::platform::{Beside, Observed};
+use nats_hindsight_verdict::quoted::{self, ErrorFinding, OtherFinding};
 use nats_hindsight_verdict::verdict::{Closing, Hearing, Judging, Verdict};
 
 use super::Mutant;
@@ -45,6 +47,9 @@ impl WrappedCheck {
                 }
                 if let Some(rule) = &mut follow.platform {
                     *rule = judge_pods;
+                }
+                if let Some(rule) = &mut follow.errors {
+                    *rule = judge_errors;
                 }
                 Scan::Follow(follow)
             }
@@ -134,6 +139,21 @@ fn judge_logs(scene: &Scene, out: &mut Hearing<'_>) {
             out.watched(subject, log);
         }
     }
+}
+
+/// This kind of rule is not told its check, and only one check has it.
+fn judge_errors(
+    texts: &[TextErrors<'_>],
+    state: &quoted::State,
+    others: &[OtherFinding<'_>],
+) -> Vec<ErrorFinding> {
+    let states = STATES.lock().unwrap_or_else(PoisonError::into_inner);
+    let original = states.values().find_map(|it| Some((it.original?, it.original?.error_rule()?)));
+    drop(states);
+    let Some((check, rule)) = original else { return Vec::new() };
+    let mut findings = rule(texts, state, others);
+    findings.retain(|_| !replaces(check, "texts", "finding", None));
+    findings
 }
 
 fn judge_pods(workload: &Workload, beside: &Beside<'_>) -> Option<Vec<Observed>> {

@@ -54,6 +54,13 @@ fn a_table_of_a_profile_is_no_stack() {
 }
 
 #[test]
+fn the_panic_of_an_application_is_no_crash_of_the_server() {
+    let ticket = composed(&[])
+        + "\nOur worker ends with:\n\npanic: nats: no responders available for request\n";
+    assert_eq!(codes(&report(folder([("ticket.md", ticket)]), &[])), "HINT_036");
+}
+
+#[test]
 fn a_duration_decides_the_severity() {
     let of = |took: &str| {
         codes(&report(

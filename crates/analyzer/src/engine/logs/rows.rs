@@ -79,8 +79,7 @@ pub(super) fn of(
                         known.severity() == Severity::Harmless
                             || (known.matches().any(|it| it.entry.at_restarts) && busy.touch(burst))
                     }))
-                || ["Duplicate Route", "probe", "recovered"]
-                    .contains(&burst.class.as_str())
+                || ["Duplicate Route", "probe", "recovered"].contains(&burst.class.as_str())
         };
         rows.extend(scene.servers.iter().map(|server| row(server, scene, axis, &is_explained)));
     }

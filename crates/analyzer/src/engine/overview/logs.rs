@@ -8,14 +8,16 @@ const NAMES: usize = 3;
 
 /// Even a start has more lines than this.
 const FEW_LINES: u64 = 10;
+const FEW_WITHOUT_START: u64 = 100;
 
 /// The headline of logs without a finding. It is no all-clear.
 pub(super) fn without_findings(report: &SystemReport) -> Sentence {
     let unexplained = report.logs.iter().flat_map(|log| &log.kinds).map(|kind| kind.unexplained);
+    let lines: u64 = report.logs.iter().map(|log| log.lines).sum();
+    let has_banner = report.logs.iter().any(|log| !log.versions.is_empty());
+    let is_short = lines < if has_banner { FEW_LINES } else { FEW_WITHOUT_START };
     match unexplained.chain(report.logs.iter().map(|log| log.unknown)).sum() {
-        0 if report.logs.iter().map(|log| log.lines).sum::<u64>() < FEW_LINES => {
-            "They are too short to rule out trouble.".into()
-        }
+        0 if is_short => "They are too short to rule out trouble.".into(),
         0 => "They show no trouble.".into(),
         lines => format!(
             "They give no finding, but have {} worth reading.",

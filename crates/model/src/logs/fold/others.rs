@@ -9,17 +9,19 @@ use crate::logs::mask;
 use crate::logs::matcher::Values;
 
 /// How the debug lines begin that can be the only sign of a fault. They hold no payload.
-const TELLING: [&str; 4] = [
-    "Timed out of fast producer stall",
-    "Not permitted to publish to",
-    "Not permitted to subscribe to",
-    "Not current, ",
-];
+const TELLING: [&str; 3] =
+    ["Timed out of fast producer stall", "Not permitted to ", "Not current, "];
 
 /// Whether a line gives a time and nothing else, because lines of its level can hold payloads and credentials.
 pub fn is_only_a_time(line: &Line<'_>) -> bool {
     match line.level {
         Some(Level::Trace) => true,
+        // Nearly all debug lines are ruled out without parsing their connection.
+        Some(Level::Debug)
+            if !line.message.ends_with(b")") && memchr::memchr(b'N', line.message).is_none() =>
+        {
+            true
+        }
         Some(Level::Debug) => {
             let text = Message::of(line.message).text;
             !TELLING.iter().any(|words| text.starts_with(words.as_bytes()))
@@ -58,14 +60,17 @@ impl Said<'_> {
         safe: &'b mut String,
     ) -> Said<'b> {
         let scope = self.message.len() - self.text.len();
-        let text = mask::by_fields(self.text, &catalogue.search(self.text, Setting::ServerLog));
+        let found = catalogue.search(self.text, Setting::ServerLog);
+        let text = mask::by_fields(self.text, &found);
         *safe = [&self.message[..scope], &text].concat();
         let mut kind = Kind::Unknown;
         let mut values = Values {
             class: if line.level >= Some(Level::Error) { "error" } else { "warning" },
             ..Values::default()
         };
-        if let Some(known) = catalogue.explain(&safe[scope..], Setting::ServerLog) {
+        if !found.is_empty()
+            && let Some(known) = catalogue.explain(&safe[scope..], Setting::ServerLog)
+        {
             if known.operation.range.start == 0 {
                 kind = Kind::Other;
             }

@@ -137,6 +137,10 @@ impl<'a> Said<'a> {
 
 /// The server also prints its version and the result of `--test` behind its name, and people write it in prose.
 fn is_plausible(kind: Kind, message: &str) -> bool {
+    // Only an application panics with the error of a client library.
+    if kind == Kind::CrashDump {
+        return !message.contains(" nats: ");
+    }
     let signs = [
         ".conf:",
         ".json:",

@@ -28,6 +28,7 @@ pub(crate) fn remedy(explanation: &Explanation<'_, '_>) -> Claim {
     known.trouble =
         named.and_then(|name| Trouble::ALL.iter().copied().find(|it| it.name() == name));
     known.meaning = Some(Meaning {
+        cause: None,
         means: advice.means.clone(),
         causes: advice.causes.clone(),
         specificity: advice.specificity as u8,

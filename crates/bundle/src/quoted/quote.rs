@@ -16,6 +16,7 @@ const MAX_UNKNOWN: usize = 200;
 pub(super) fn find(passage: &Passage<'_>, catalogue: &Catalogue) -> Option<Quote> {
     let lower = passage.text.to_ascii_lowercase();
     if marker::find(passage.text, &lower, passage.is_error).is_none()
+        && !is_about_nats(passage.text)
         && !marker::is_complaint(&lower)
         && marker::code(&lower).is_none()
         && catalogue.search(passage.text, Setting::Anywhere).is_empty()
@@ -93,9 +94,11 @@ fn messages<'c>(
         let counts = is_distinctive
             || is_marked
             || has_code
+            || is_about_nats(text)
+                && (stands_out(text, &found) || is_machine_text(&text[range.clone()]))
             || is_complaint && stands_out(text, &found)
             || kept.last().is_some_and(|it| follows(it.range.end));
-        if counts && !is_identifier(text, &found) {
+        if counts && !is_identifier(text, &found) && !is_asked_about(text, &found) {
             kept.push(found);
         }
     }
@@ -120,6 +123,26 @@ fn stands_out(text: &str, found: &Match<'_>) -> bool {
     is_quoted && text[found.range.clone()].split(' ').count() > 2
         || after.split_whitespace().next().is_some_and(|it| it.ends_with(":4222"))
         || before.ends_with(": ") && after.contains(" 4222")
+}
+
+/// Whether prose makes a statement about NATS.
+fn is_about_nats(text: &str) -> bool {
+    text.contains("NATS")
+        && !text.contains('?')
+        && text.split([' ', '.', ',']).any(|word| word == "NATS")
+}
+
+/// Whether words are those of a Go package, which nobody writes in a sentence of their own.
+fn is_machine_text(words: &str) -> bool {
+    ["context deadline", "x509: ", "tls: ", "certificate signed by", "i/o timeout"]
+        .iter()
+        .any(|it| words.starts_with(it))
+}
+
+/// Whether the words are those of a question, as in "Is JetStream not enabled by default?".
+fn is_asked_about(text: &str, found: &Match<'_>) -> bool {
+    let before = text[..found.range.start].split_whitespace().next_back().unwrap_or_default();
+    ["Is", "Are", "Does"].contains(&before) && text[found.range.end..].contains('?')
 }
 
 /// Whether source code uses the name of an exception as a type or a value.

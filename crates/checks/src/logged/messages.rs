@@ -5,9 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use nats_hindsight_messages::{Explanation, Specificity};
 use nats_hindsight_model::logs::{Burst, Kind, Normal, Scene, Server};
 
-use super::kit::{
-    MINUTE, Restarts, SEVERAL, asset_in_words, happened, is_leaving, place, quotes, seat,
-};
+use super::kit::{MINUTE, Restarts, SEVERAL, asset_in_words, is_leaving, place, quotes, seat};
 use crate::explained;
 use crate::report::{Severity, Subject};
 use crate::server::hint_035_logged_error::UNKNOWN_LINES;
@@ -62,7 +60,18 @@ pub(super) fn with_cause(burst: &Burst) -> Option<Explanation<'static, '_>> {
 /// A claim with the steps and the meaning of the cause that a burst names.
 pub(super) fn advised(claim: Claim, burst: &Burst) -> Claim {
     match with_cause(burst) {
-        Some(known) => claim.advised_by(explained::remedy(&known)),
+        Some(known) => {
+            let mut remedy = explained::remedy(&known);
+            if known.advice().specificity == Specificity::Cause
+                && let Some(meaning) = &mut remedy.circumstances_mut().meaning
+            {
+                meaning.cause = known
+                    .cause
+                    .as_ref()
+                    .map(|cause| explained::filled(&known, cause.entry, &cause.entry.says));
+            }
+            claim.advised_by(remedy)
+        }
         None => claim,
     }
 }
@@ -187,8 +196,9 @@ impl Lines<'_> {
             .episode(&entry.name, severity, claim)
             .detail("family", entry.family.as_str())
             .detail("cause", known.cause.as_ref().map(|cause| cause.entry.name.as_str()));
-        episode.is_fallback =
-            severity == Severity::Info || !matches!(first.kind, Kind::Other | Kind::Unknown);
+        episode.is_fallback = severity == Severity::Info
+            || first.is_debug
+            || !matches!(first.kind, Kind::Other | Kind::Unknown);
         Some(episode)
     }
 
@@ -220,11 +230,9 @@ impl Lines<'_> {
 
     fn episode(&self, kind: &'static str, severity: Severity, claim: Claim) -> Episode {
         let (server, last) = (self.server, self.last_time());
-        happened((server, self.bursts[0]), seat(server), (kind, severity), claim)
+        Episode::new(seat(server), (kind, severity), claim, self.bursts[0].first.time)
             .lasting(last, (server.to >= last + MINUTE).then_some(last))
-            .quoting(
-                self.bursts[1..].iter().flat_map(|burst| quotes("the same message", server, burst)),
-            )
+            .quoting(self.bursts.iter().flat_map(|burst| quotes("message", server, burst)))
             .detail("lines", self.count())
     }
 }

@@ -64,6 +64,9 @@ pub struct Burst {
     pub addresses: Tally,
     /// Id and address of the connection of one line, with its time.
     pub(super) connection: Option<Box<(u64, SmolStr, i64)>>,
+    /// Whether it has debug lines without a kind of their own, which healthy servers write too.
+    #[doc(hidden)]
+    pub is_debug: bool,
     pub(super) cause: &'static str,
     pub(super) messages: Messages,
 }

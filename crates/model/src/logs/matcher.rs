@@ -20,6 +20,7 @@ pub(super) struct Values<'a> {
     pub(super) class: &'a str,
     /// The entry of the catalogue of messages for the error at its end.
     pub(super) cause: &'static str,
+    pub(super) is_debug: bool,
     pub(super) name: &'a str,
     pub(super) address: &'a str,
     pub(super) number: &'a str,

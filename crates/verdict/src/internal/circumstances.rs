@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use smol_str::SmolStr;
 
 use super::{Relation, Trouble};
-use crate::report::Subject;
+use crate::report::{Sentence, Subject};
 
 /// What a check knows about a finding besides its words.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -42,6 +42,8 @@ pub struct Circumstances {
 /// What the catalogue says of the message behind a finding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Meaning {
+    /// The cause in a few words, for a sentence that has no room for the whole error.
+    pub cause: Option<Sentence>,
     pub means: String,
     pub causes: String,
     /// 0 for a symptom with many possible causes, 1 for most messages, and 2 for one that names the cause.

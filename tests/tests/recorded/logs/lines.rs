@@ -26,6 +26,7 @@ const RARE: &[(&str, &str)] = &[
     ("[DBG] 10.0.0.9:5000 - cid:7 - Timed out of fast producer stall (100ms)", "-SERVER_013"),
     ("[ERR] 10.0.0.9:4222 - lid:7 - attempted to connect to wrong port", "HINT_035"),
     ("[ERR] The flywheel has stopped", "HINT_035"),
+    ("[DBG] 10.0.0.9:5000 - cid:7 - User JWT not valid: expected 3 chunks", "-HINT_035"),
     ("[WRN] The flywheel is slow", ""),
     ("[WRN] Account fetch failed: fetching jwt timed out", "SERVER_016"),
     (

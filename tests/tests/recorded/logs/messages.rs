@@ -61,6 +61,18 @@ fn the_panic_of_an_application_is_no_crash_of_the_server() {
 }
 
 #[test]
+fn prose_about_nats_may_quote_everyday_words_but_a_question_is_no_error() {
+    for (text, code) in [
+        ("Adding a stream to NATS gives context deadline exceeded.", 1),
+        ("Since NATS restarted we get \"consumer not found\".", 1),
+        ("Postgres gives context deadline exceeded.", 3),
+        ("Is JetStream not enabled by default?", 3),
+    ] {
+        assert_eq!(run(folder([("ticket.md", text)]), &["analyze", "."]).code, code, "{text}");
+    }
+}
+
+#[test]
 fn a_duration_decides_the_severity() {
     let of = |took: &str| {
         codes(&report(

@@ -40,6 +40,13 @@ impl<'a> Told<'a> {
         {
             return only.long();
         }
+        if let ([only], [], None) = (self.causes.as_slice(), self.effects.as_slice(), self.trigger)
+            && let [finding] = only.findings.as_slice()
+            && let Some(cause) =
+                finding.claim.circumstances().meaning.as_ref().and_then(|it| it.cause.as_ref())
+        {
+            return only.short().text(": ").then(cause);
+        }
         // The reason that Kubernetes gives stands for the detail that did not fit.
         match self.findings().find_map(|finding| finding.claim.circumstances().reason.as_ref()) {
             Some(reason) => self.without_details().text(" (").name(reason).text(")"),

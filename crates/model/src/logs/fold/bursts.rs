@@ -164,6 +164,7 @@ impl Bursts {
             count: 1,
             most: 0,
             cause: values.cause,
+            is_debug: values.is_debug,
             messages: self.messages,
             names: Tally::default(),
             addresses: Tally::default(),

@@ -9,8 +9,13 @@ use crate::logs::mask;
 use crate::logs::matcher::Values;
 
 /// How the debug lines begin that can be the only sign of a fault. They hold no payload.
-const TELLING: [&str; 3] =
-    ["Timed out of fast producer stall", "Not permitted to ", "Not current, "];
+const TELLING: [&str; 5] = [
+    "Timed out of fast producer stall",
+    "Not permitted to ",
+    "Not current, ",
+    "User JWT ",
+    "Account JWT ",
+];
 
 /// Whether a line gives a time and nothing else, because lines of its level can hold payloads and credentials.
 pub fn is_only_a_time(line: &Line<'_>) -> bool {
@@ -18,7 +23,8 @@ pub fn is_only_a_time(line: &Line<'_>) -> bool {
         Some(Level::Trace) => true,
         // Nearly all debug lines are ruled out without parsing their connection.
         Some(Level::Debug)
-            if !line.message.ends_with(b")") && memchr::memchr(b'N', line.message).is_none() =>
+            if !line.message.ends_with(b")")
+                && memchr::memchr2(b'N', b'J', line.message).is_none() =>
         {
             true
         }
@@ -66,6 +72,7 @@ impl Said<'_> {
         let mut kind = Kind::Unknown;
         let mut values = Values {
             class: if line.level >= Some(Level::Error) { "error" } else { "warning" },
+            is_debug: line.level == Some(Level::Debug),
             ..Values::default()
         };
         if !found.is_empty()

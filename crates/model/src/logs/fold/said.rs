@@ -35,6 +35,9 @@ const fn link_of(scope: Scope<'_>) -> Link {
 impl<'a> Said<'a> {
     /// What a message says, without its secrets. If it has any, it is written anew into `rebuilt`.
     pub(super) fn of(line: &Line<'_>, message: &'a str, rebuilt: &'a mut String) -> Self {
+        // A ticket may quote standard error.
+        let message =
+            if line.origin == Origin::Bare { message.trim_start_matches("> ") } else { message };
         let said = Self::parse(line, message, is_plausible);
         let is_quoted = said.entry.is_some()
             || (line.level != Some(Level::Info) && line.origin != Origin::Bare);

@@ -55,6 +55,7 @@ fn infer_start(part: &mut Part) {
     if goes_on && let Some(line) = fragment.banner_line.take() {
         let start = Burst {
             cause: "",
+            is_debug: false,
             messages: Messages::default(),
             kind: Kind::Start,
             class: INFERRED.into(),

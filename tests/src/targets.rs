@@ -246,10 +246,9 @@ fn open(bytes: &[u8]) -> Intake {
     opened.unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// Returns whether the input has pods from the text of `kubectl`. A rule may rightly find these `unknown`, so the rules
-/// run here once more, where nothing catches a panic.
-fn judge_printed_pods(intake: &Intake) -> bool {
-    let Some(view) = intake.platform() else { return false };
+/// A pod without its status is `unknown`, and so is one whose rule fails. Called directly, such a rule panics.
+fn judge_pods(intake: &Intake) {
+    let Some(view) = intake.platform() else { return };
     let (joined, options) = (view.alone(0), Options::default());
     let told = std::collections::BTreeSet::new();
     for check in nats_hindsight_checks::platform::CHECKS {
@@ -265,7 +264,6 @@ fn judge_printed_pods(intake: &Intake) -> bool {
             rule(workload, &beside);
         }
     }
-    joined.workloads.iter().flat_map(|it| &it.pods).any(|pod| pod.printed.is_some())
 }
 
 /// The report and the survey of a recording.
@@ -277,9 +275,9 @@ fn report(intake: &Intake, threads: usize) -> String {
     assert!(failed.is_empty(), "{failed:#?}");
     // A rule on logs gives no verdicts. If it fails, its check has an unknown that no epoch accounts for.
     let of_logs = report.systems.iter().filter(|system| system.has_only_logs());
-    let has_printed_pods = judge_printed_pods(intake);
+    judge_pods(intake);
     for totals in of_logs.flat_map(|system| &system.checks) {
-        assert!(totals.unknown == 0 || (has_printed_pods && totals.code.starts_with("PLATFORM")));
+        assert!(totals.unknown == 0 || totals.code.starts_with("PLATFORM"));
     }
     let mut all = json::render(&report);
     let _ = write!(all, "{}{log:?}", text::render(&report, false));

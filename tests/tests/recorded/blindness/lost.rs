@@ -72,7 +72,7 @@ fn noticed(selection: &Selection, before: &Shown, after: &Judged) -> Vec<String>
 /// its sentences name the account only if the report has findings in several.
 fn without_causes(mut finding: Value) -> Value {
     if let Some(finding) = finding.as_object_mut() {
-        let links = ["explained_by", "told_by"];
+        let links = ["explained_by", "also_explained_by", "told_by", "root_cause"];
         finding.retain(|key, _| !links.contains(&key.as_str()));
     }
     if let Some(account) = finding["subject"]["account"].as_str() {

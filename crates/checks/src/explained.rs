@@ -25,8 +25,7 @@ pub(crate) fn remedy(explanation: &Explanation<'_, '_>) -> Claim {
     let mut claim = steps.fold(claim, Claim::then);
     let named = explanation.operation.entry.trouble.as_ref().or(advice.trouble.as_ref());
     let known = claim.circumstances_mut();
-    known.trouble =
-        named.and_then(|name| Trouble::ALL.iter().copied().find(|it| it.name() == name));
+    known.trouble = named.and_then(|name| Trouble::named(name));
     known.meaning = Some(Meaning {
         cause: None,
         means: advice.means.clone(),

@@ -32,7 +32,7 @@ pub(crate) fn add(paths: &[&PathBuf], rules: &mut Rules) -> Result<(), SettingsE
         .map_err(|error| invalid(Path::new(&error.path), error.reason))?;
     for entry in catalogue.entries() {
         if let Some(name) = &entry.trouble
-            && Trouble::ALL.iter().all(|known| known.name() != name)
+            && Trouble::named(name).is_none()
         {
             return Err(invalid(
                 last,

@@ -81,26 +81,26 @@ pub(crate) fn logged_errors(scene: &Scene, out: &mut Hearing<'_>) {
     let restarts = Restarts::of(scene);
     for server in &scene.servers {
         out.watched(seat(server), server);
+        let is_chosen = is_chosen(server);
         let mut alike: BTreeMap<_, Vec<&Burst>> = BTreeMap::new();
         for burst in server
             .all_bursts()
             .iter()
-            .filter(|it| may_be_trouble(it) && (is_chosen(server) || !is_leaving(server, it)))
+            .filter(|it| may_be_trouble(it) && (is_chosen || !is_leaving(server, it)))
         {
             alike.entry((burst.kind, &burst.class, burst.cause())).or_default().push(burst);
         }
         for bursts in alike.values() {
             for bursts in bursts.chunk_by(|a, b| b.first.time - a.last().time < MINUTE) {
-                let lines = Lines { server, bursts };
+                let lines = Lines { server, bursts, is_chosen };
                 let episode = match bursts[0].explanation() {
                     Some(known) => lines.explained(&known, &restarts),
                     None => lines.unknown(out.settings.count(&UNKNOWN_LINES)),
                 };
                 let Some(episode) = episode else { continue };
-                // Of the kinds that other rules judge, one example is enough.
-                let is_fallback = !matches!(bursts[0].kind, Kind::Other | Kind::Unknown);
                 out.tell(episode);
-                if is_fallback {
+                // Of the kinds that other rules judge, one example is enough.
+                if lines.have_own_rule() {
                     break;
                 }
             }
@@ -124,9 +124,14 @@ fn may_be_trouble(burst: &Burst) -> bool {
 struct Lines<'a> {
     server: &'a Server,
     bursts: &'a [&'a Burst],
+    is_chosen: bool,
 }
 
 impl Lines<'_> {
+    fn have_own_rule(&self) -> bool {
+        !matches!(self.bursts[0].kind, Kind::Other | Kind::Unknown)
+    }
+
     fn count(&self) -> u64 {
         self.bursts.iter().map(|burst| burst.count).sum()
     }
@@ -139,8 +144,7 @@ impl Lines<'_> {
     fn is_at_restart(&self, restarts: &Restarts) -> bool {
         let is_near = |time: i64| restarts.any_between(time - MINUTE, time + MINUTE);
         // How long the other kinds may go on is for their rules to say.
-        let has_rule = !matches!(self.bursts[0].kind, Kind::Other | Kind::Unknown);
-        is_near(self.bursts[0].first.time) && (has_rule || is_near(self.last_time()))
+        is_near(self.bursts[0].first.time) && (self.have_own_rule() || is_near(self.last_time()))
     }
 
     fn explained(&self, known: &Explanation<'static, '_>, restarts: &Restarts) -> Option<Episode> {
@@ -154,7 +158,7 @@ impl Lines<'_> {
                 || known.matches().any(|it| it.entry.at_restarts)
         };
         if (is_routine && self.is_at_restart(restarts)) || is_leaving(self.server, first) {
-            if !is_chosen(self.server) {
+            if !self.is_chosen {
                 return None;
             }
             severity = Severity::Info;
@@ -196,9 +200,7 @@ impl Lines<'_> {
             .episode(&entry.name, severity, claim)
             .detail("family", entry.family.as_str())
             .detail("cause", known.cause.as_ref().map(|cause| cause.entry.name.as_str()));
-        episode.is_fallback = severity == Severity::Info
-            || first.is_debug
-            || !matches!(first.kind, Kind::Other | Kind::Unknown);
+        episode.is_fallback = severity == Severity::Info || first.is_debug || self.have_own_rule();
         Some(episode)
     }
 

@@ -18,6 +18,11 @@ macro_rules! troubles {
             /// All classes that can be declared.
             pub const ALL: &[Self] = &[$(Self::$class),+];
 
+            /// The class with this name.
+            pub fn named(name: &str) -> Option<Self> {
+                Self::ALL.iter().copied().find(|class| class.name() == name)
+            }
+
             /// Its name in files and reports.
             pub const fn name(self) -> &'static str {
                 match self {

@@ -131,7 +131,7 @@ impl Folder {
         let mut rebuilt = String::new();
         let said = Said::of(line, text.trim_ascii(), &mut rebuilt);
         let is_own = matches!(line.origin, Origin::Server | Origin::Syslog) && !said.is_foreign();
-        let is_other = !said.is_foreign() && said.is_other(line, || self.messages.get());
+        let is_other = !said.is_foreign() && said.is_other(line, self.messages);
         let is_own = is_own || (is_other && said.has_words_of_server(self.messages.get()));
         if !is_own && said.entry.is_none() && !self.continues_paste(line) {
             self.versions.add(&text);

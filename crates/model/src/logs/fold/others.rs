@@ -1,7 +1,7 @@
 //! Warnings and errors that have no kind of their own. The catalogue of messages explains them, as a whole or in part.
 
 use nats_hindsight_bundle::log::{Level, Line, Message, Origin};
-use nats_hindsight_messages::{Catalogue, Field, Setting};
+use nats_hindsight_messages::{Catalogue, Field, Messages, Setting};
 
 use super::said::Said;
 use crate::logs::catalogue::Kind;
@@ -38,15 +38,11 @@ pub fn is_only_a_time(line: &Line<'_>) -> bool {
 
 impl Said<'_> {
     /// Whether it is a warning or an error of no kind. The journal may not give a level.
-    pub(super) fn is_other(
-        &self,
-        line: &Line<'_>,
-        catalogue: impl Fn() -> &'static Catalogue,
-    ) -> bool {
+    pub(super) fn is_other(&self, line: &Line<'_>, messages: Messages) -> bool {
         self.entry.is_none()
             && match line.level {
                 Some(level) => level != Level::Info,
-                None => line.origin == Origin::Syslog && self.has_words_of_server(catalogue()),
+                None => line.origin == Origin::Syslog && self.has_words_of_server(messages.get()),
             }
     }
 

@@ -1,7 +1,7 @@
 //! Takes a known line apart into its fixed words and its values, for a redacted copy.
 
 use nats_hindsight_bundle::log::{Connection, Line, Link, Message, Scope};
-use nats_hindsight_messages::{Catalogue, Field, Setting};
+use nats_hindsight_messages::{Catalogue, Field, Messages, Setting};
 use nats_hindsight_snapshot::secrets::REDACTED;
 
 use super::said::Said;
@@ -27,7 +27,7 @@ pub fn pieces(line: &Line<'_>, each: &mut OnPiece<'_>) -> bool {
     let mut rebuilt = String::new();
     let said = Said::of(line, text.trim_ascii(), &mut rebuilt);
     let mut safe = String::new();
-    let said = if said.is_other(line, Catalogue::built_in) {
+    let said = if said.is_other(line, Messages::default()) {
         said.as_other(line, Catalogue::built_in(), &mut safe)
     } else {
         said

@@ -138,12 +138,17 @@ impl<'a> Said<'a> {
     }
 }
 
-/// The server also prints its version and the result of `--test` behind its name, and people write it in prose.
 fn is_plausible(kind: Kind, message: &str) -> bool {
-    // Only an application panics with the error of a client library.
-    if kind == Kind::CrashDump {
-        return !message.contains(" nats: ");
+    match kind {
+        // Only an application panics with the error of a client library.
+        Kind::CrashDump => !message.contains(" nats: "),
+        Kind::ConfigRefused => is_refusal(message),
+        _ => true,
     }
+}
+
+/// The server also prints its version and the result of `--test` behind its name, and people write it in prose.
+fn is_refusal(message: &str) -> bool {
     let signs = [
         ".conf:",
         ".json:",
@@ -166,8 +171,5 @@ fn is_plausible(kind: Kind, message: &str) -> bool {
                 && !text.contains(" is valid")
                 && words.all(is_error_word))
     };
-    kind != Kind::ConfigRefused
-        || has_place()
-        || signs.iter().any(|sign| message.contains(sign))
-        || has_words_of_server()
+    has_place() || signs.iter().any(|sign| message.contains(sign)) || has_words_of_server()
 }

@@ -128,6 +128,15 @@ fn an_unknown_error_is_short_and_has_no_credentials() {
 }
 
 #[test]
+fn different_errors_are_limited() {
+    let many: Vec<_> = (0..300_usize)
+        .map(|it| format!("nats: error: {} {}\n", "q".repeat(1 + it / 20), "z".repeat(1 + it % 20)))
+        .collect();
+    assert_eq!(read(&many.concat()).errors.len(), 200);
+    assert_remark(&many.concat(), RemarkKind::Limit, &["200"]);
+}
+
+#[test]
 fn repetitions_are_counted_and_leave_room_for_other_errors() {
     assert_eq!(read(&"nats: error: nats: timeout\n".repeat(500)).errors[0].quote.count, 500);
     let many: Vec<_> =

@@ -48,7 +48,10 @@ fn assert_healthy(system: &System) -> Vec<String> {
 #[test]
 fn a_healthy_start_of_each_release_logs_only_known_warnings() {
     for version in VERSIONS {
-        assert_eq!(assert_healthy(&started(version)), [""; 0], "{version}");
+        // The older releases have advisories and are out of support, which their banners show.
+        let expected: &[&str] =
+            if [V2_14, V2_15].contains(&version) { &[] } else { &["HINT_029", "HINT_030"] };
+        assert_eq!(assert_healthy(&started(version)), expected, "{version}");
     }
 }
 

@@ -125,7 +125,9 @@ impl UserFacts {
         owners: Option<&Owners>,
         captures: &[&CaptureLine],
     ) {
+        let mut by_server: BTreeMap<&str, Vec<&ConnectionList>> = BTreeMap::new();
         for list in connection_lists.iter().filter(|list| !list.superseded) {
+            by_server.entry(&list.server).or_default().push(list);
             let listing = self.servers.entry(list.server.clone()).or_default();
             listing.rows += list.count;
             listing.all_accounts |= list.account.is_none();
@@ -134,18 +136,17 @@ impl UserFacts {
                 self.add_row(list, row, owners);
             }
         }
+        let failed = captures.iter().filter(|capture| capture.status != Status::Ok);
+        let failed: BTreeSet<&str> =
+            failed.filter_map(|capture| capture.target.as_deref()).collect();
         for (id, listing) in &mut self.servers {
-            let of_server = |list: &&ConnectionList| list.server == *id && !list.superseded;
+            let Some(own) = by_server.get(id.as_str()) else { continue };
             let url = self.census.servers.get(id).and_then(|server| server.url.as_deref());
-            let failed = captures.iter().any(|capture| {
-                let target = capture.target.as_deref();
-                capture.status != Status::Ok
-                    && (target == Some(id.as_str()) || (target.is_some() && target == url))
-            });
-            let mut own = connection_lists.iter().filter(of_server).peekable();
-            listing.complete = !failed && own.peek().is_some() && own.all(|list| list.complete);
-            let whole = |list: &ConnectionList| list.account.is_none() && list.subject.is_none();
-            listing.unrestricted = connection_lists.iter().filter(of_server).any(whole);
+            let has_failed =
+                failed.contains(id.as_str()) || url.is_some_and(|url| failed.contains(url));
+            listing.complete = !has_failed && own.iter().all(|list| list.complete);
+            listing.unrestricted =
+                own.iter().any(|list| list.account.is_none() && list.subject.is_none());
         }
     }
 

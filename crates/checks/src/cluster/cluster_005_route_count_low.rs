@@ -46,6 +46,9 @@ pub(super) static CHECK: Check = Check {
     page: include_str!("cluster_005_route_count_low.md"),
 };
 
+/// Most pairs of a finding. Their number grows with the square of the servers.
+const MAX_PAIRS: usize = 1000;
+
 struct RouteCountLow;
 
 impl Follow for RouteCountLow {
@@ -130,7 +133,7 @@ fn missing<'a>(one: &'a Cluster, census: &Census) -> Vec<[&'a SmolStr; 2]> {
         .flat_map(|(at, first)| told[at + 1..].iter().map(move |second| (first, second)));
     let apart =
         pairs.filter(|(first, second)| !first.1.contains(second.0) && !second.1.contains(first.0));
-    apart.map(|(first, second)| [first.0, second.0]).collect()
+    apart.take(MAX_PAIRS).map(|(first, second)| [first.0, second.0]).collect()
 }
 
 fn bad(missing: &[[&SmolStr; 2]], census: &Census, at: &Judging<'_>) -> Bad {
@@ -145,9 +148,10 @@ fn bad(missing: &[[&SmolStr; 2]], census: &Census, at: &Judging<'_>) -> Bad {
     let in_all =
         all.iter().find(|name| pairs.len() > 1 && pairs.iter().all(|pair| pair.contains(name)));
     let first = in_all.map_or(&pairs[0][0], |name| *name);
+    let at_least = if pairs.len() >= MAX_PAIRS { "at least " } else { "" };
     let more = match pairs.len() - 1 {
         0 => String::new(),
-        more => format!(", and {}", words::count(more, "more pair", "more pairs")),
+        more => format!(", and {at_least}{}", words::count(more, "more pair", "more pairs")),
     };
     let between = Phrase::from("between ").names(&pairs[0]).text(&more);
     let step =
@@ -176,7 +180,7 @@ fn bad(missing: &[[&SmolStr; 2]], census: &Census, at: &Judging<'_>) -> Bad {
             "{} and {} are both running, but have no route to each other",
             pairs[0][0], pairs[0][1]
         ),
-        count => format!("{count} pairs of servers have no route to each other"),
+        count => format!("{at_least}{count} pairs of servers have no route to each other"),
     };
     Bad::new(if passing { Severity::Info } else { Severity::Warning }, claim, summary)
         .kind("apart")

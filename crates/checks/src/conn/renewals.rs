@@ -1,6 +1,7 @@
 //! What became of clients whose login expired. With an auth callout or short-lived JWTs, they log in again at once.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::connection::{closed, open};
@@ -8,7 +9,7 @@ use nats_hindsight_model::rows::tables::{ClosedConnection, Connection, Connectio
 use nats_hindsight_model::rows::{Column, Row};
 use smol_str::SmolStr;
 
-use crate::kit::{Connections, Seen, neighbours};
+use crate::kit::{Connections, Seen, per_cluster};
 use crate::verdict::millis_between;
 
 /// The time that a client gets to reconnect. Libraries wait two seconds between attempts.
@@ -42,11 +43,14 @@ pub(super) struct Logins {
 
 impl Logins {
     /// Those on a server and on its peers, to which a client may have moved.
-    pub(super) fn around(server: &Seen<'_, Server>) -> Self {
-        let mut logins = Self { is_complete: true, ..Self::default() };
-        logins.read(server);
-        neighbours(server).for_each(|peer| logins.read(&peer));
-        logins
+    pub(super) fn around(server: &Seen<'_, Server>) -> Arc<Self> {
+        per_cluster(server, (), |all, ()| {
+            let mut logins = Self { is_complete: true, ..Self::default() };
+            for server in all {
+                logins.read(server);
+            }
+            Arc::new(logins)
+        })
     }
 
     fn read(&mut self, server: &Seen<'_, Server>) {

@@ -7,7 +7,7 @@ use nats_hindsight_model::rows::tables::Health;
 use super::health::{About, FAULTS, faults};
 use crate::check::Check;
 use crate::internal::{Relation, Trouble};
-use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, neighbours, scan};
+use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, per_cluster, scan};
 use crate::logged;
 use crate::report::{Severity, Subject};
 use crate::server::steps::{find_in_log, search_log};
@@ -108,11 +108,11 @@ impl RowCheck for JetstreamSubsystemUnhealthy {
         } else {
             of_server(server, kind, &fault.text)
         };
-        let is_young = |one: &Seen<'_, Health>| {
-            one.context().age_ms.is_some_and(|age| age < at.settings.millis(&YOUNG))
-        };
+        let youngest_ms = per_cluster(server, (), |all, ()| {
+            all.iter().filter_map(|one| one.context().age_ms).min()
+        });
         let passes =
-            kind.may_pass && (is_young(server) || neighbours(server).any(|one| is_young(&one)));
+            kind.may_pass && youngest_ms.is_some_and(|age| age < at.settings.millis(&YOUNG));
         let claim = if passes { server.restart_explains(claim) } else { claim };
         let bad = Bad::new(Severity::Critical, claim, fault.text.as_str())
             .kind(kind.name)
@@ -128,10 +128,13 @@ impl RowCheck for JetstreamSubsystemUnhealthy {
     }
 }
 
+/// Whether a server with a fault is the only one of its cluster that is not healthy.
 fn has_healthy_peers(server: &Seen<'_, Health>) -> bool {
-    let mut peers = neighbours(server).peekable();
-    peers.peek().is_some()
-        && peers.all(|peer| faults(&peer, About::JetStream).is_ok_and(|all| all.is_empty()))
+    per_cluster(server, (), |all, ()| {
+        let healthy =
+            all.iter().filter(|one| faults(one, About::JetStream).is_ok_and(|it| it.is_empty()));
+        all.len() > 1 && healthy.count() == all.len() - 1
+    })
 }
 
 /// The server works, but waits for the meta group.

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::health::{About, FAULTS, Fault, faults};
 use crate::check::Check;
 use crate::internal::{Relation, Trouble};
-use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, neighbours, scan};
+use crate::kit::{Bad, Judged, ON_HEALTH, Outcome, RowCheck, Seen, YOUNG, per_cluster, scan};
 use crate::logged;
 use crate::report::{Sentence, Severity, Subject};
 use crate::server::steps::find_in_log;
@@ -130,8 +130,10 @@ fn behind_claim(server: &Seen<'_, Health>, faults: &[Fault]) -> Claim {
         .afterwards(find_in_log("Catchup for stream"))
         .related(Relation::LimitedBy, [Subject::clone(server.subject())]);
     let claim = faults.iter().take(SHOWN).fold(claim, |claim, fault| cause(claim, server, fault));
-    let lost = neighbours(server).filter(|other| !other.answered());
-    let lost = lost.map(|other| Subject::clone(other.subject()));
+    let lost: Vec<Subject> = per_cluster(server, (), |all, ()| {
+        all.iter().filter(|one| !one.answered()).map(|one| Subject::clone(one.subject())).collect()
+    });
+    let lost = lost.into_iter().filter(|other| *other != **server.subject());
     server.restart_explains(claim.related(Relation::MissingPeer, lost))
 }
 

@@ -84,7 +84,11 @@ fn absorb<'a>(sets: &mut Vec<BTreeSet<&'a SmolStr>>, mut set: BTreeSet<&'a SmolS
     sets.retain_mut(|other| {
         let shares = !other.is_disjoint(&set);
         if shares {
-            set.append(other);
+            // Adding the smaller set to the larger one keeps the whole search near linear.
+            if set.len() < other.len() {
+                std::mem::swap(&mut set, other);
+            }
+            set.extend(other.iter());
         }
         !shares
     });

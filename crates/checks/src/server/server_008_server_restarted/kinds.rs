@@ -1,10 +1,12 @@
 //! Why a server restarted, as far as the recording shows.
 
+use std::sync::Arc;
+
 use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::{Server, server};
 
 use super::{ROLLING, Run, Runs, SECONDS, claim};
-use crate::kit::{Bad, Judged, Seen, neighbours};
+use crate::kit::{Bad, Judged, Seen, neighbours, per_cluster};
 use crate::report::Severity;
 use crate::verdict::{Judging, Reason, Verb, millis_between};
 use crate::words;
@@ -53,16 +55,21 @@ fn is_rolling(
     at: &Judging<'_>,
 ) -> bool {
     let limit = at.settings.millis(&ROLLING);
-    let was_restarted = |other: &Seen<'_, Server>| {
-        other.get(server::START).is_ok_and(|start| {
+    let is_restart = |start: Option<Timestamp>| {
+        start.is_some_and(|start| {
             let recent = millis_between(start, at.context.time) <= limit;
             // What started after the first epoch was started again before its eyes.
             recent && (start > since || millis_between(start_before, start) > TOGETHER_MS)
         })
     };
-    let others: Vec<bool> = neighbours(server).map(|other| was_restarted(&other)).collect();
-    let restarted = others.iter().filter(|restarted| **restarted).count();
-    restarted > 0 && (restarted + 1) * 2 > others.len()
+    let starts = per_cluster(server, (), |all, ()| {
+        let mut starts: Vec<_> = all.iter().map(|one| one.get(server::START).ok()).collect();
+        starts.sort_unstable();
+        Arc::new(starts)
+    });
+    let restarted = starts.len() - starts.partition_point(|start| !is_restart(*start));
+    let others = restarted - usize::from(is_restart(server.get(server::START).ok()));
+    others > 0 && (others + 1) * 2 >= starts.len()
 }
 
 /// One epoch shows no restart, but a young process among old ones of the same version does.
@@ -72,8 +79,15 @@ pub(super) fn first_epoch(server: &Seen<'_, Server>, now: &Run) -> Judged {
         let age = other.context().age_ms.unwrap_or_default();
         other.context().version == now.version && age / 10 >= own && age - own > TOGETHER_MS
     };
+    let youngest = per_cluster(server, (), |all, ()| {
+        all.iter().min_by_key(|one| one.context().age_ms).map(|one| Arc::clone(one.subject()))
+    });
     let mut others = neighbours(server).peekable();
-    if own >= DAY_MS || others.peek().is_none() || !others.all(is_older) {
+    if own >= DAY_MS
+        || youngest.as_ref() != Some(server.subject())
+        || others.peek().is_none()
+        || !others.all(is_older)
+    {
         return Err(Reason::FirstEpoch.into());
     }
     let peers =

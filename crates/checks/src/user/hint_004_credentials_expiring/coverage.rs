@@ -34,30 +34,38 @@ pub(super) struct ConnectionCoverage {
     pub(super) services_only: bool,
     /// Servers that may or may not be there.
     doubtful: Vec<Subject>,
-    /// What these servers listed.
+    /// Why no user can be judged good, and which servers hide their connections.
+    hidden_from_all: Option<(Reason, Vec<Subject>)>,
+    /// The operator mode of a server that shows nothing of its own.
+    operator_of_others: Option<bool>,
+    /// What the servers listed that were asked only for some accounts.
     lists: Vec<(Subject, Listing)>,
 }
 
 impl ConnectionCoverage {
     pub(super) fn new(facts: &UserFacts, clusters: &Clusters) -> Self {
-        let mut coverage = Self::default();
+        let mut coverage =
+            Self { operator_of_others: operator_of_others(facts), ..Self::default() };
         for (id, server) in &facts.census.servers {
             coverage.names.insert(id.clone(), server.name.clone());
         }
         for cluster in &clusters.all {
             coverage.add_cluster(facts, cluster);
         }
+        coverage.hidden_from_all = coverage.hidden_from_all();
         coverage
     }
 
     fn add_cluster(&mut self, facts: &UserFacts, cluster: &Cluster) {
         for (id, name) in &cluster.seats {
             let listing = facts.servers.get(id).cloned().unwrap_or_default();
-            let coverage = server_coverage(facts, &listing);
+            let coverage = server_coverage(facts, &listing, self.operator_of_others);
             if let ServerCoverage::Complete { services_only } = coverage {
                 self.services_only |= services_only;
                 self.complete.insert(id.clone());
-                self.lists.push((server(&cluster.key, name), listing));
+                if !listing.all_accounts {
+                    self.lists.push((server(&cluster.key, name), listing));
+                }
             }
             self.servers.insert(server(&cluster.key, name), coverage);
         }
@@ -75,7 +83,7 @@ impl ConnectionCoverage {
     /// Why a user of an account may have connections that were not seen, and which servers hide
     /// them.
     pub(super) fn hidden(&self, account: &str) -> Option<(Reason, Vec<Subject>)> {
-        self.hidden_from_all().or_else(|| {
+        self.hidden_from_all.clone().or_else(|| {
             let other = self.lists.iter().filter(|(_, listing)| !listing.covers(account));
             let hides: Vec<Subject> = other.map(|(subject, _)| subject.clone()).collect();
             (!hides.is_empty()).then_some((Reason::ConnectionsIncomplete, hides))
@@ -98,8 +106,12 @@ impl ConnectionCoverage {
 }
 
 /// How completely a server that answered listed its connections.
-fn server_coverage(facts: &UserFacts, listing: &Listing) -> ServerCoverage {
-    match operator(facts, listing) {
+fn server_coverage(
+    facts: &UserFacts,
+    listing: &Listing,
+    of_others: Option<bool>,
+) -> ServerCoverage {
+    match operator(listing).or(of_others) {
         Some(false) => ServerCoverage::NoOperator,
         _ if !facts.asked => ServerCoverage::Incomplete(Reason::NotAsked),
         _ if !listing.complete => ServerCoverage::Incomplete(Reason::ConnectionsIncomplete),
@@ -114,18 +126,19 @@ fn server_coverage(facts: &UserFacts, listing: &Listing) -> ServerCoverage {
     }
 }
 
-/// Whether a server is in operator mode: as its connections or its own reply show, else as the
-/// other servers report. These differ only if a leaf node has another operator or none.
-fn operator(facts: &UserFacts, listing: &Listing) -> Option<bool> {
+/// Whether a server is in operator mode, as its connections or its own reply show.
+fn operator(listing: &Listing) -> Option<bool> {
     if listing.jwts > 0 {
         return Some(true);
     }
     if listing.operator.is_some() {
         return listing.operator;
     }
-    if listing.rows > 0 {
-        return Some(false);
-    }
+    (listing.rows > 0).then_some(false)
+}
+
+/// The same as the other servers report it. They differ only if a leaf node has another operator or none.
+fn operator_of_others(facts: &UserFacts) -> Option<bool> {
     let reported = || facts.servers.values().filter_map(|other| other.operator);
     let carried = facts.servers.values().any(|other| other.jwts > 0);
     if carried || reported().any(|operator| operator) {

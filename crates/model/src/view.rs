@@ -12,13 +12,14 @@ use crate::clusters::TrackedCensus;
 use crate::epoch::{Epoch, Tables};
 use crate::parts::in_parts;
 use crate::roster::Roster;
-use crate::streams::Streams;
+use crate::streams::{StreamJoins, Streams};
 
 /// Joins of one epoch, computed for one check and reused by every check that declares the same
 /// endpoints.
 #[derive(Default)]
 pub struct JoinCache {
     joins: Mutex<BTreeMap<(TypeId, Endpoints), Arc<Join>>>,
+    streams: StreamJoins,
     /// How many threads may make one join.
     threads: usize,
 }
@@ -99,7 +100,8 @@ impl<'a> View<'a> {
     /// The streams with their replicas; none without JSZ. A check should declare VARZ as well,
     /// which has the names of servers over HTTP, and ROUTEZ, which has the ids of silent servers.
     pub fn streams(&self) -> Arc<Streams> {
-        self.shared(|| Streams::of(self, &self.census(), self.joins.threads))
+        let joins = self.joins;
+        Arc::clone(&*self.shared(|| joins.streams.get(self, &self.census(), joins.threads)))
     }
 
     /// The same as `make(0..count)`, for a join in which no item depends on another. The engine may divide it.

@@ -61,6 +61,7 @@ mod server_002;
 mod server_claims;
 mod service_001;
 mod service_002;
+mod shared_joins;
 mod skew_001;
 mod skew_002;
 mod skew_003;

@@ -57,12 +57,15 @@ pub fn compare(before: &State, after: &State) -> Vec<Change> {
     let (all_told_before, all_told) = (before.is_complete, after.is_complete);
     let (before, after) = (&before.things, &after.things);
     let mut changes = Vec::new();
+    // Both are in order, so nothing is searched.
+    let (mut earlier, mut gone) = (before.iter().peekable(), Vec::new());
     for (thing, facts) in after {
         let change = |what| Change { thing: thing.clone(), what, with_servers: Vec::new() };
-        match before.get(thing) {
+        gone.extend(std::iter::from_fn(|| earlier.next_if(|(other, _)| *other < thing)));
+        match earlier.next_if(|(other, _)| *other == thing) {
             None if all_told_before => changes.push(change(What::Appeared)),
             None => {}
-            Some(known) => changes.extend(changed(known, facts).into_iter().map(change)),
+            Some((_, known)) => changes.extend(changed(known, facts).into_iter().map(change)),
         }
     }
     let is_restart =
@@ -73,7 +76,7 @@ pub fn compare(before: &State, after: &State) -> Vec<Change> {
         let servers = after.keys().filter(|thing| thing.kind == "server").map(Thing::name);
         servers.chain(after.values().flat_map(hosts)).collect::<BTreeSet<_>>()
     });
-    for (thing, facts) in before.iter().filter(|(thing, _)| !after.contains_key(*thing)) {
+    for (thing, facts) in gone.into_iter().chain(earlier) {
         // Nobody deleted a stream whose servers are all down, or did not recover it when they started.
         let is_hosted = all_told && thing.kind != "meta group" && hosts(facts).next().is_some();
         let is_offline = is_hosted && hosts(facts).all(|host| !running.contains(host));

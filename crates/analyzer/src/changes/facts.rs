@@ -21,9 +21,14 @@ pub(super) struct Values {
 
 impl Values {
     pub(super) fn read(columns: &'static [&'static Declared], row: &Row<'_, AnyTable>) -> Self {
-        let cells = columns.iter().map(|column| row.cell(column)).enumerate();
-        let cells = cells.filter(|(_, cell)| **cell != Cell::Absent);
-        Self { columns, cells: cells.map(|(at, cell)| (at, cell.clone())).collect() }
+        let mut cells = Vec::with_capacity(columns.len());
+        for (at, column) in columns.iter().enumerate() {
+            match row.cell(column) {
+                Cell::Absent => {}
+                cell => cells.push((at, cell.clone())),
+            }
+        }
+        Self { columns, cells }
     }
 
     fn cell(&self, column: &Declared) -> Option<&Cell> {

@@ -10,7 +10,7 @@ use nats_hindsight_model::intake::EpochIndex;
 use nats_hindsight_model::rows::tables::{
     self, account::counters, consumer, jetstream, server, stream,
 };
-use nats_hindsight_model::rows::{Cell, Declared, Layout, Role, TableKind};
+use nats_hindsight_model::rows::{AnyTable, Cell, Declared, Layout, Role, Row, TableKind};
 use nats_hindsight_model::{JoinCache, View};
 use nats_hindsight_snapshot::Endpoints;
 use schemars::JsonSchema;
@@ -129,12 +129,9 @@ impl State {
     }
 
     pub(crate) fn of(epoch: &Epoch, view: &View<'_>) -> Self {
-        let mut state =
-            Self { time: epoch.time(), is_complete: epoch.complete(), things: BTreeMap::new() };
-        let servers = epoch.identities();
-        for reading in &*READINGS {
-            state.add_rows(reading, view, &servers);
-        }
+        let (time, servers) = (epoch.time(), epoch.identities());
+        let things = READINGS.iter().flat_map(|reading| reading.things(view, &servers)).collect();
+        let mut state = Self { time, is_complete: epoch.complete(), things };
         for ((account, name), service) in &view.roster().services {
             let mut facts = Facts::default();
             for (_, instance) in service.instances.iter().filter(|(_, instance)| instance.answered)
@@ -189,44 +186,77 @@ impl State {
             thing.name() == name && facts.get(server::JS_MAX_STORAGE).is_some_and(|most| most != 0)
         })
     }
+}
 
-    fn add_rows(
-        &mut self,
-        reading: &'static Reading,
+/// What one server reports of a thing.
+struct Report<'a> {
+    /// The path of the thing, filled up with empty names.
+    path: [&'a str; 3],
+    row: Row<'a, AnyTable>,
+    process: &'a str,
+    server: Option<&'a ServerIdentity>,
+    host: &'a str,
+}
+
+fn text<'a>(row: &Row<'a, AnyTable>, column: &'static Declared) -> &'a str {
+    if let Cell::Text(text) = row.cell(column) { text } else { "" }
+}
+
+impl Reading {
+    /// The things of its table, in order.
+    fn things(
+        &'static self,
         view: &View<'_>,
         servers: &BTreeMap<&str, &ServerIdentity>,
-    ) {
-        let is_server = reading.table == TableKind::Servers;
-        for reply in view.all_rows(reading.table) {
-            let text = |column: &'static Declared| match reply.row.cell(column) {
-                Cell::Text(text) => text.clone(),
-                _ => SmolStr::default(),
-            };
-            let server = servers.get(reply.server);
-            let name = server.and_then(|it| it.name.clone()).unwrap_or_default();
-            let path = if is_server {
-                vec![server.and_then(|it| it.cluster.clone()).unwrap_or_default(), name.clone()]
-            } else {
-                reading.path.iter().copied().map(text).collect()
-            };
-            let facts = self.things.entry(Thing { kind: reading.kind, path }).or_default();
-            let leads = reading.leader.is_some_and(|column| text(column) == name);
-            if leads || facts.hosts.is_empty() {
-                facts.watched = Values::read(&reading.watched, &reply.row);
-                facts.numbers = Values::read(&reading.numbers, &reply.row);
-                facts.is_authoritative = leads || server.is_none_or(|it| it.cluster.is_none());
-                facts.seen_ms = self.time.as_millisecond();
-                facts.cluster = server.and_then(|it| it.cluster.clone()).unwrap_or_default();
-                if !is_server {
-                    facts.domain = text(jetstream::DOMAIN.declared());
-                }
-                facts.version = server.and_then(|it| it.version.clone());
-            }
-            if is_server {
-                facts.process = Some(reply.server.into());
-            } else if let Err(at) = facts.hosts.binary_search(&name) {
-                facts.hosts.insert(at, name);
+    ) -> Vec<(Thing, Facts)> {
+        let rows = view.all_rows(self.table);
+        let mut reports = Vec::with_capacity(rows.len());
+        for of_server in rows.chunk_by(|one, next| one.server == next.server) {
+            let server = servers.get(of_server[0].server).copied();
+            let host = server.and_then(|it| it.name.as_deref()).unwrap_or_default();
+            for reply in of_server {
+                let path = if self.table == TableKind::Servers {
+                    [server.and_then(|it| it.cluster.as_deref()).unwrap_or_default(), host, ""]
+                } else {
+                    [0, 1, 2]
+                        .map(|at| self.path.get(at).map_or("", |column| text(&reply.row, column)))
+                };
+                reports.push(Report { path, row: reply.row, process: reply.server, server, host });
             }
         }
+        reports.sort_by(|one, other| one.path.cmp(&other.path));
+        let seen_ms = view.time().as_millisecond();
+        reports
+            .chunk_by(|one, next| one.path == next.path)
+            .map(|reports| self.thing(reports, seen_ms))
+            .collect()
+    }
+
+    /// Reads only the report that counts: that of the leader, or the last one of a server about itself.
+    fn thing(&'static self, reports: &[Report<'_>], seen_ms: i64) -> (Thing, Facts) {
+        let is_server = self.table == TableKind::Servers;
+        let leads =
+            |it: &Report<'_>| self.leader.is_some_and(|column| text(&it.row, column) == it.host);
+        let report = reports.iter().rfind(|it| is_server || leads(it)).unwrap_or(&reports[0]);
+        let cluster = report.server.and_then(|it| it.cluster.clone());
+        let mut facts = Facts {
+            watched: Values::read(&self.watched, &report.row),
+            numbers: Values::read(&self.numbers, &report.row),
+            is_authoritative: leads(report) || cluster.is_none(),
+            seen_ms,
+            cluster: cluster.unwrap_or_default(),
+            version: report.server.and_then(|it| it.version.clone()),
+            ..Facts::default()
+        };
+        if is_server {
+            facts.process = Some(report.process.into());
+        } else {
+            facts.domain = text(&report.row, jetstream::DOMAIN.declared()).into();
+            facts.hosts = reports.iter().map(|it| it.host.into()).collect();
+            facts.hosts.sort_unstable();
+            facts.hosts.dedup();
+        }
+        let path = &report.path[..if is_server { 2 } else { self.path.len() }];
+        (Thing { kind: self.kind, path: path.iter().map(SmolStr::new).collect() }, facts)
     }
 }

@@ -4,8 +4,9 @@ mod wording;
 
 use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::tables::{Stream, stream};
-use nats_hindsight_model::rows::{Cell, Declared, Role, Row};
+use nats_hindsight_model::rows::{Cell, Declared, Labels, Role, Row};
 use serde_json::{Map, Value, json};
+use smol_str::SmolStr;
 
 use crate::check::Check;
 use crate::internal::{Relation, Trouble};
@@ -82,7 +83,13 @@ impl RowCheck for StreamConfigurationChanged {
         let row = seen.any_row()?;
         // Without it, the reply has no configuration at all.
         row.get(stream::REPLICAS)?;
-        let now = Config { identity: Identity::of(&row).ok(), values: values(&row) };
+        let identity = Identity::of(&row).ok();
+        if identity.is_some()
+            && past.as_ref().is_some_and(|it| it.identity == identity && it.is_in(&row))
+        {
+            return Ok(Outcome::Ok);
+        }
+        let now = Config { identity, values: values(&row) };
         let (before, now) = (past.take(), past.insert(now));
         let before = before.ok_or(Reason::FirstEpoch)?;
         let changed: Vec<Change<'_>> = before.changes(now).collect();
@@ -138,13 +145,24 @@ fn values(row: &Row<'_, Stream>) -> Vec<Cell> {
 }
 
 /// From 2.11 on, servers add labels of their own to the metadata.
+fn of_user(labels: &Labels) -> impl Iterator<Item = (&SmolStr, &SmolStr)> {
+    labels.iter().filter(|(name, _)| !name.starts_with("_nats."))
+}
+
 fn without_own_labels(cell: &Cell) -> Cell {
     let Cell::Labels(labels) = cell else { return cell.clone() };
-    let others = labels.iter().filter(|(name, _)| !name.starts_with("_nats."));
-    Cell::Labels(others.map(|(name, text)| (name.clone(), text.clone())).collect())
+    Cell::Labels(of_user(labels).map(|(name, text)| (name.clone(), text.clone())).collect())
 }
 
 impl Config {
+    /// Whether a row still has these values, which is quicker to tell than to copy them.
+    fn is_in(&self, row: &Row<'_, Stream>) -> bool {
+        settings().zip(&self.values).all(|(column, old)| match (old, row.cell(column)) {
+            (Cell::Labels(old), Cell::Labels(new)) => old.iter().eq(of_user(new)),
+            (old, new) => old == new,
+        })
+    }
+
     fn changes<'a>(&'a self, now: &'a Self) -> impl Iterator<Item = Change<'a>> {
         let pairs = settings().zip(self.values.iter().zip(&now.values));
         let pairs = pairs.map(|(column, (old, new))| (column, old, new));

@@ -1,7 +1,7 @@
 //! Everybody of whom there should be a row in an epoch.
 
 use std::cell::LazyCell;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::order::Order as _;
@@ -15,7 +15,7 @@ use super::attendance::Attendance;
 use super::clients::ClientLists;
 use super::hidden::Hidden;
 use super::history::{self, History};
-use super::identity::Identity;
+use super::identity::{Identity, Incarnation};
 use super::neighbours::ClusterSummaries;
 use super::outcome::Judged;
 use crate::report::Subject;
@@ -133,6 +133,8 @@ impl ToldRow {
 pub(crate) struct Entries<T: Entity> {
     pub(super) all: Vec<Entry<T>>,
     pub(super) summaries: ClusterSummaries,
+    /// Of each entry, once a check has asked for it.
+    pub(super) incarnations: Vec<OnceLock<Incarnation>>,
     /// Their subjects.
     pub(super) subjects: Subjects,
     /// The servers that may have further subjects and did not tell their rows, and why.
@@ -164,7 +166,8 @@ impl<T: Entity> Entries<T> {
         let subjects = all.iter().map(|entry| Arc::clone(&entry.subject)).collect();
         let incomplete = !is_told || !silent.is_empty();
         let summaries = ClusterSummaries::default();
-        Self { all, summaries, subjects, incomplete, silent, untold: T::untold(view), attendance }
+        let (incarnations, untold) = (vec![OnceLock::new(); all.len()], T::untold(view));
+        Self { all, summaries, incarnations, subjects, silent, incomplete, untold, attendance }
     }
 
     /// Streams or consumers for a check that also declares other endpoints. With only those of the checks on streams,
@@ -343,9 +346,9 @@ impl<'a, T: Entity> Seen<'a, T> {
         is_near: impl Fn(&Subject) -> bool,
     ) -> impl Iterator<Item = Seen<'a, T>> {
         let Self { entries, history, at, or_statsz, clients } = *self;
-        let near = |at: &usize| is_near(&entries.all[*at].subject);
-        let from = (0..at).rev().take_while(near).last().unwrap_or(at);
-        let to = (at..entries.all.len()).take_while(near).last().map_or(at, |last| last + 1);
+        let (before, rest) = entries.all.split_at(at);
+        let from = before.partition_point(|it| !is_near(&it.subject));
+        let to = at + rest.partition_point(|it| is_near(&it.subject));
         (from..to).filter(move |other| *other != at).map(move |at| Seen {
             entries,
             history,

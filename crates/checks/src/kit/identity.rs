@@ -1,7 +1,51 @@
 //! What tells a stream or a consumer from another one of the same name.
 
+use std::sync::Arc;
+
 use jiff::Timestamp;
 use smol_str::SmolStr;
+
+use super::{Entity, Seen};
+
+/// Which of all subjects of one name an epoch shows, and who reported it. All checks share it.
+#[derive(Clone, Default)]
+pub(super) struct Incarnation {
+    pub(super) identity: Option<Arc<Identity>>,
+    /// Only for a subject that can be deleted.
+    pub(super) speaker: Option<Arc<Speaker>>,
+}
+
+/// The process of the server that reported a subject.
+#[derive(PartialEq, Eq)]
+pub(super) struct Speaker {
+    pub(super) name: SmolStr,
+    pub(super) id: Option<SmolStr>,
+}
+
+impl Incarnation {
+    pub(super) fn of<'a, T: Entity>(seen: &Seen<'a, T>) -> &'a Self {
+        seen.entries.incarnations[seen.at].get_or_init(|| {
+            let speaker = match seen.told() {
+                Ok(told) if T::CAN_BE_DELETED => Some(Arc::new(Speaker {
+                    name: told.server.clone(),
+                    id: seen.attendance().process(&told.server).cloned(),
+                })),
+                _ => None,
+            };
+            Self { identity: T::identity(seen).map(Arc::new), speaker }
+        })
+    }
+
+    /// Takes over what a later epoch shows. Equal values stay, because threads would contend for their reference counts.
+    pub(super) fn update(&mut self, now: &Self) {
+        if now.identity.is_some() && self.identity != now.identity {
+            self.identity.clone_from(&now.identity);
+        }
+        if now.speaker.is_some() && self.speaker != now.speaker {
+            self.speaker.clone_from(&now.speaker);
+        }
+    }
+}
 
 /// What tells a stream or a consumer from another one of the same name: its Raft group, and when it was
 /// created.

@@ -172,7 +172,7 @@ impl Key {
 
     /// The threshold in this metadata; `None` if there is none that counts.
     pub(crate) fn set_in(&self, metadata: &Labels) -> Option<u64> {
-        let text = text(metadata, self.name())?;
+        let (_, text) = metadata.iter().find(|(name, _)| *name == self.full)?;
         let is_enabled = text_of_enabled(metadata).and_then(flag) == Some(true);
         (self.read)(text).filter(|value| is_enabled && *value > 0)
     }

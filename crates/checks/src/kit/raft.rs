@@ -44,8 +44,8 @@ pub(crate) struct Members {
 
 /// The replies to RAFTZ in one epoch.
 struct Replies<'a> {
-    /// The rows of each group by its account and name.
-    groups: BTreeMap<(&'a SmolStr, &'a SmolStr), Vec<ToldRow>>,
+    /// The rows of each group by its name and account. Names differ early, which makes searches quick.
+    groups: BTreeMap<(&'a str, &'a str), Vec<ToldRow>>,
     /// The servers that tell the groups of each account.
     servers: BTreeMap<&'a str, BTreeSet<SmolStr>>,
     attendance: &'a Attendance,
@@ -67,7 +67,7 @@ impl<'a> Replies<'a> {
                     let Some(name) = row.text(group::GROUP) else { continue };
                     let told =
                         ToldRow { row: row.keep(), server: server.clone(), bare: reply.bare };
-                    all.groups.entry((account, name)).or_default().push(told);
+                    all.groups.entry((name, account)).or_default().push(told);
                 }
             }
         }
@@ -93,21 +93,21 @@ impl<'a> Replies<'a> {
     }
 
     /// The entry of a stream or consumer, if it has a group.
-    fn asset<T: Grouped>(
+    fn asset<'n, T: Grouped>(
         &self,
         seen: &Seen<'_, T>,
-        name: Option<&SmolStr>,
-        claimed: &mut BTreeSet<SmolStr>,
+        name: Option<&'n SmolStr>,
+        claimed: &mut Vec<&'n str>,
     ) -> Option<Entry<RaftGroup>> {
         let account = seen.subject().named("account_id")?;
         let told = name
-            .and_then(|name| self.groups.get(&(&account.into(), name)).cloned())
+            .and_then(|name| self.groups.get(&(name.as_str(), account)).cloned())
             .unwrap_or_default();
         let replicas = T::configured(seen);
         if replicas < 2 && told.is_empty() {
             return None;
         }
-        claimed.extend(name.cloned());
+        claimed.extend(name.map(SmolStr::as_str));
         let hidden = self.hidden(account, &T::members(seen));
         Some(entry(Arc::clone(seen.subject()), Members { told, hidden, replicas: Some(replicas) }))
     }
@@ -143,7 +143,7 @@ impl Entity for RaftGroup {
     }
 
     fn entries(view: &View<'_>, attendance: &Attendance) -> Vec<Entry<Self>> {
-        let (replies, mut claimed) = (Replies::of(view, attendance), BTreeSet::new());
+        let (replies, mut claimed) = (Replies::of(view, attendance), Vec::new());
         let (streams, consumers) =
             (Entries::<Stream>::of_streams(view), Entries::<Consumer>::of_streams(view));
         let mut all = Vec::new();
@@ -157,8 +157,9 @@ impl Entity for RaftGroup {
             all.extend(replies.asset(&seen, seen.context().group.as_ref(), &mut claimed));
         }
         let mut metas: BTreeMap<SmolStr, Vec<ToldRow>> = BTreeMap::new();
-        for ((account, name), told) in
-            replies.groups.iter().filter(|((_, name), _)| !claimed.contains(*name))
+        claimed.sort_unstable();
+        for ((name, account), told) in
+            replies.groups.iter().filter(|((name, _), _)| claimed.binary_search(name).is_err())
         {
             if !view.was_read(&Endpoint::JSZ) {
                 break;
@@ -167,7 +168,7 @@ impl Entity for RaftGroup {
                     metas.entry(domain_of(view, &one.server)).or_default().push(one.clone());
                 }
             } else if !streams.incomplete {
-                let [account, stream] = [*account, *name].map(SmolStr::clone);
+                let [account, stream] = [*account, *name].map(SmolStr::new);
                 let subject = Subject::Stream {
                     account_id: account.clone(),
                     account,

@@ -1,17 +1,18 @@
 //! Runs a check on rows along the sequence: what is remembered of each subject, and what becomes of those that
 //! disappear.
 
+use std::any::Any;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::View;
 use nats_hindsight_model::rows::Declared;
-use smol_str::SmolStr;
 
 use super::clients::ClientLists;
 use super::history::History;
-use super::{Entity, Entries, Hidden, Identity, Judged, Outcome, RowCheck, Seen, report};
+use super::identity::{Incarnation, Speaker};
+use super::{Entity, Entries, Hidden, Judged, Outcome, RowCheck, Seen, report};
 use crate::check::{Follow, Scan};
 use crate::report::Subject;
 use crate::verdict::{Judging, Plain, Reason};
@@ -47,11 +48,10 @@ impl<T: Entity> Observed<T> {
     }
 }
 
-/// A check on rows as a value. Checks on one table that remember the same share all code but their own: for
-/// each of a hundred it would take a while to build.
-struct Rule<T: Entity, P> {
-    judge: fn(&Seen<'_, T>, &mut P, &Judging<'_>) -> Judged,
-    judge_lost: fn(&Subject, &Entries<T>, &mut P, &Judging<'_>) -> Option<Judged>,
+/// A check on rows as a value. All checks on one table share the code that runs them, which keeps the build short.
+struct Rule<T: Entity> {
+    judge: fn(&Seen<'_, T>, &mut Past, &Judging<'_>) -> Judged,
+    judge_lost: fn(&Subject, &Entries<T>, &mut Past, &Judging<'_>) -> Option<Judged>,
     columns: &'static [&'static Declared],
     or_statsz: bool,
     since_before: bool,
@@ -59,43 +59,55 @@ struct Rule<T: Entity, P> {
 
 /// What is remembered of a sequence. Subjects of which there is nothing to remember are left out. The others
 /// are in order, as the subjects of an epoch are, so nothing is searched.
-struct Memory<P> {
-    subjects: Vec<(Arc<Subject>, Known<P>)>,
+#[derive(Default)]
+struct Memory {
+    subjects: Vec<(Arc<Subject>, Known)>,
     history: History,
 }
 
-impl<P> Default for Memory<P> {
-    fn default() -> Self {
-        Self { subjects: Vec::new(), history: History::default() }
+/// The [`RowCheck::Past`] of a subject, unless it is the default.
+#[derive(Default)]
+struct Past(Option<Box<dyn Any + Send>>);
+
+impl Past {
+    fn with<P: Any + Default + PartialEq + Send, R>(&mut self, judge: impl Fn(&mut P) -> R) -> R {
+        let mut new = P::default();
+        let past = self.0.as_mut().and_then(|past| past.downcast_mut()).unwrap_or(&mut new);
+        let judged = judge(past);
+        if *past == P::default() {
+            self.0 = None;
+        } else if self.0.is_none() {
+            self.0 = Some(Box::new(new));
+        }
+        judged
     }
 }
 
 /// What is remembered of a subject.
 #[derive(Default)]
-struct Known<P> {
-    past: P,
+struct Known {
+    past: Past,
     /// Whether it had a finding when it was last judged.
     is_bad: bool,
-    identity: Option<Identity>,
-    /// The server that last spoke for it, if it can be deleted.
-    speaker: Option<Speaker>,
+    incarnation: Incarnation,
     /// The last epoch in which it was heard.
     heard: Option<Timestamp>,
     /// For how many epochs nothing was heard of it.
     unheard: u32,
 }
 
-/// The process of a server that told of a subject.
-#[derive(PartialEq)]
-struct Speaker {
-    name: SmolStr,
-    id: Option<SmolStr>,
+impl Known {
+    const fn is_worth_keeping(&self) -> bool {
+        self.is_bad || self.past.0.is_some()
+    }
 }
 
 impl<C: RowCheck> Rows<C> {
-    const RULE: Rule<C::Table, C::Past> = Rule {
-        judge: C::judge,
-        judge_lost: C::judge_lost,
+    const RULE: Rule<C::Table> = Rule {
+        judge: |seen, past, at| past.with(|past| C::judge(seen, past, at)),
+        judge_lost: |subject, entries, past, at| {
+            past.with(|past| C::judge_lost(subject, entries, past, at))
+        },
         columns: C::COLUMNS,
         or_statsz: C::OR_STATSZ,
         since_before: C::SINCE_BEFORE,
@@ -104,7 +116,7 @@ impl<C: RowCheck> Rows<C> {
 
 impl<C: RowCheck> Follow for Rows<C> {
     type Facts = Observed<C::Table>;
-    type State = Memory<C::Past>;
+    type State = Memory;
     const COLUMNS: &'static [&'static Declared] = C::COLUMNS;
     const TOLD_BY: &'static [&'static str] = C::TOLD_BY;
 
@@ -125,12 +137,13 @@ fn report_hidden<T: Entity>(entries: &Entries<T>, out: &mut Judging<'_>) {
     }
 }
 
-impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
+impl<T: Entity> Rule<T> {
     /// Judges all subjects but the servers that hide some.
-    fn judge_rows(&self, state: &mut Memory<P>, observed: &Observed<T>, out: &mut Judging<'_>) {
+    fn judge_rows(&self, state: &mut Memory, observed: &Observed<T>, out: &mut Judging<'_>) {
         let Observed { entries, clients } = observed;
         let mut plain = vec![None; entries.len()];
         let mut before = std::mem::take(&mut state.subjects).into_iter().peekable();
+        state.subjects.reserve(before.len());
         let mut lost = Vec::new();
         state.history.next_epoch(&entries.attendance);
         for (seen, plain) in entries.iter_after(&state.history).zip(&mut plain) {
@@ -144,12 +157,10 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
                     _ => break (None, None),
                 }
             };
-            let (judged, known, is_over) = self.judge_seen(&seen, known.unwrap_or_default(), out);
-            if T::NEVER_FORGOTTEN || known.is_bad || known.past != P::default() {
+            let mut known = known.unwrap_or_default();
+            let judged = self.judge_seen(&seen, &mut known, out);
+            if T::NEVER_FORGOTTEN || known.is_worth_keeping() {
                 state.subjects.push((key.unwrap_or_else(|| Arc::clone(subject)), known));
-            }
-            if is_over {
-                out.recreated(subject);
             }
             *plain = as_plain(&judged);
             if plain.is_none() {
@@ -169,8 +180,8 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
     /// Judges the subjects that are remembered and of which no reply tells.
     fn judge_all_lost(
         &self,
-        lost: Vec<(Arc<Subject>, Known<P>)>,
-        state: &mut Memory<P>,
+        lost: Vec<(Arc<Subject>, Known)>,
+        state: &mut Memory,
         entries: &Entries<T>,
         out: &mut Judging<'_>,
     ) {
@@ -178,7 +189,7 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
         for (subject, mut known) in lost {
             let judged = (self.judge_lost)(&subject, entries, &mut known.past, out)
                 .or_else(|| T::judge_lost(&subject, entries))
-                .or_else(|| deleted(entries, known.speaker.as_ref(), out));
+                .or_else(|| deleted(entries, known.incarnation.speaker.as_deref(), out));
             let is_over = matches!(judged, Some(Ok(Outcome::Ended(_))))
                 || (known.unheard >= REMEMBERED && !known.is_bad && !T::NEVER_FORGOTTEN);
             if let Some(judged) = judged {
@@ -195,38 +206,32 @@ impl<T: Entity, P: Default + PartialEq> Rule<T, P> {
         state.subjects.extend(seen);
     }
 
-    /// Judges a subject that is there. Also returns whether it replaces an earlier one of the same name, whose
-    /// finding is over then.
-    fn judge_seen(
-        &self,
-        seen: &Seen<'_, T>,
-        before: Known<P>,
-        out: &Judging<'_>,
-    ) -> (Judged, Known<P>, bool) {
-        let identity = || T::identity(seen);
-        let known = before.identity.as_ref().zip(before.identity.as_ref().and_then(|_| identity()));
-        let speaker = || {
-            let name = seen.told().ok()?.server.clone();
-            Some(Speaker { id: seen.attendance().process(&name).cloned(), name })
-        };
-        let is_another = known.as_ref().is_some_and(|(before, now)| !now.is_same(before));
-        let is_over = before.is_bad
-            && known.is_some_and(|(was, now)| now.replaces(was, speaker() == before.speaker));
-        let mut past =
-            if is_another && T::FORGOTTEN_IF_RECREATED { P::default() } else { before.past };
-        let judged = (self.judge)(seen, &mut past, out);
-        let heard = if is_heard(&judged) { Some(out.context.time) } else { before.heard };
-        let judged =
-            if self.since_before { since_before(judged, before.heard, out) } else { judged };
-        let is_bad = match judged {
-            Ok(Outcome::Bad(_)) => true,
-            Err(_) => before.is_bad && !is_over,
-            _ => false,
-        };
-        let is_kept = is_bad || past != P::default();
-        let identity = if is_kept { identity().or(before.identity) } else { None };
-        let speaker = (is_kept && T::CAN_BE_DELETED).then(speaker).flatten().or(before.speaker);
-        (judged, Known { past, is_bad, identity, speaker, heard, unheard: 0 }, is_over)
+    /// Judges a subject that is there. If it replaces an earlier one of the same name, the finding of that one is over.
+    fn judge_seen(&self, seen: &Seen<'_, T>, known: &mut Known, out: &mut Judging<'_>) -> Judged {
+        if let Some(was) = &known.incarnation.identity
+            && let Incarnation { identity: Some(now), speaker } = Incarnation::of(seen)
+            && !now.is_same(was)
+        {
+            if known.is_bad && now.replaces(was, *speaker == known.incarnation.speaker) {
+                known.is_bad = false;
+                out.recreated(seen.subject());
+            }
+            if T::FORGOTTEN_IF_RECREATED {
+                known.past = Past::default();
+            }
+        }
+        let mut judged = (self.judge)(seen, &mut known.past, out);
+        if self.since_before && is_heard(&judged) {
+            judged = since_before(judged, known.heard.replace(out.context.time), out);
+        }
+        if let Ok(outcome) = &judged {
+            known.is_bad = matches!(outcome, Outcome::Bad(_));
+        }
+        if known.is_worth_keeping() {
+            known.incarnation.update(Incarnation::of(seen));
+        }
+        known.unheard = 0;
+        judged
     }
 }
 

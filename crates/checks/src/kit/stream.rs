@@ -1,7 +1,7 @@
 //! Streams, by the row of their leader.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use jiff::Timestamp;
 use nats_hindsight_model::View;
@@ -53,13 +53,14 @@ pub(crate) fn stored_bytes(row: &Row<'_, Stream>) -> Result<u64, Hidden> {
 impl<'a> Seen<'a, Stream> {
     /// The row of the leader, or of any other server if the leader is not heard.
     pub(crate) fn any_row(&self) -> Result<Row<'a, Stream>, Hidden> {
-        let first = self.described().next().or(self.context().told.first());
-        self.row().or_else(|hidden| first.map_or(Err(hidden), ToldRow::read))
+        let first = || self.described().next().or(self.context().told.first());
+        self.row().or_else(|hidden| first().map_or(Err(hidden), ToldRow::read))
     }
 
     /// What it is used for.
     pub(crate) fn role(&self) -> Result<StreamRole, Hidden> {
-        Ok(StreamRole::of(&self.any_row()?))
+        let row = self.any_row()?;
+        Ok(*self.context().role.get_or_init(|| StreamRole::of(&row)))
     }
 
     /// The row of the replica on a server, if that server told it.
@@ -72,7 +73,8 @@ impl<'a> Seen<'a, Stream> {
     }
 
     fn described(&self) -> impl Iterator<Item = &'a ToldRow> + use<'a> {
-        self.context().told.iter().filter(|told| is_described(told))
+        let Replicas { told, are_described, .. } = self.context();
+        told.iter().filter(|told| *are_described || is_described(told))
     }
 
     /// Cites the row of the replica on a server.
@@ -133,6 +135,9 @@ pub(crate) struct Replicas {
     pub(crate) told: Vec<ToldRow>,
     /// All members that any of them names, in order.
     pub(crate) members: Vec<SmolStr>,
+    /// Whether all those rows describe a replica, as they do in every reply of a server.
+    are_described: bool,
+    role: OnceLock<StreamRole>,
     /// How many it should have.
     configured: u64,
     /// The details of its account, if the check declares that endpoint.
@@ -175,10 +180,11 @@ impl Entity for Stream {
             let mut members: Vec<SmolStr> = named.chain(silent).cloned().collect();
             members.sort();
             let account = accounts.get(&key.account).map(Row::keep);
+            let (are_described, role) = (candidates.len() == told.len(), OnceLock::new());
             Entry {
                 subject: Arc::new(subject(key)),
                 row,
-                context: Replicas { told, members, configured, account },
+                context: Replicas { told, members, are_described, role, configured, account },
             }
         };
         let all = &streams.streams;

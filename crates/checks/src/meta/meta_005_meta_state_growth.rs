@@ -95,14 +95,15 @@ impl RowCheck for MetaStateGrowth {
 
 /// Each replica of a stream counts with its consumers. Streams of one name in several accounts count together.
 fn by_stream(seen: &Seen<'_, JetStream>) -> Breakdown {
-    let mut counts: BTreeMap<Sentence, u64> = BTreeMap::new();
+    let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
     for member in seen.context().told.iter().filter_map(|it| it.row().ok()) {
         for row in member.below::<Account>().flat_map(|account| account.below::<Stream>()) {
             let Some(name) = row.text(stream::NAME) else { continue };
-            let count = counts.entry(Sentence::default().name(name)).or_default();
+            let count = counts.entry(name).or_default();
             *count =
                 count.saturating_add(row.get(stream::CONSUMERS).unwrap_or(0)).saturating_add(1);
         }
     }
+    let counts = counts.into_iter().map(|(name, count)| (Sentence::default().name(name), count));
     Breakdown::new("Streams with the most replicas and consumers", counts)
 }

@@ -1,5 +1,6 @@
 //! Which columns are read, and where they stand in replies.
 
+use std::num::NonZeroUsize;
 use std::sync::{Arc, LazyLock};
 
 use nats_hindsight_snapshot::Endpoint;
@@ -27,8 +28,8 @@ pub struct Layout {
 /// What the slots of the rows of a table hold.
 #[derive(Debug)]
 struct Slots {
-    /// The slot of each column that is read, by the number of the column.
-    columns: Vec<Option<usize>>,
+    /// The slot of each column that is read, by the number of the column. No column has slot 0.
+    columns: Vec<Option<NonZeroUsize>>,
     /// The slot of the row above that holds the first row of this table, if the table is read.
     list: Option<usize>,
     /// How many slots a row has.
@@ -123,7 +124,7 @@ impl Layout {
     fn add(&mut self, column: &Declared) {
         if self.slot(column).is_none() {
             let slots = &mut self.tables[column.table as usize];
-            slots.columns[column.number] = Some(slots.add());
+            slots.columns[column.number] = NonZeroUsize::new(slots.add());
         }
         let mut table = column.table;
         while let Some((above, _)) = table.list().filter(|_| self.list(table).is_none()) {
@@ -169,7 +170,7 @@ impl Layout {
     /// The slot of a column; `None` if it is not read.
     #[inline]
     pub(super) fn slot(&self, column: &Declared) -> Option<usize> {
-        self.tables[column.table as usize].columns[column.number]
+        self.tables[column.table as usize].columns[column.number].map(NonZeroUsize::get)
     }
 
     /// The slot of the row above that holds the first row of a table; `None` if the table is not read.

@@ -104,11 +104,21 @@ impl<'a> Place<'a> {
         Some(self)
     }
 
-    #[inline]
+    /// Nearly every call is for a column of the row's own table, so that way is kept short.
     fn cell(self, column: &Declared) -> &'a Cell {
-        match (self.within(column.table), self.reply.layout.slot(column)) {
-            (Some(row), Some(slot)) => &self.reply.cells[self.reply.slot(row.at, slot) as usize],
-            _ => panic!("a check reads the column {} and does not declare it", column.name),
+        if self.table == column.table
+            && let Some(slot) = self.reply.layout.slot(column)
+        {
+            return &self.reply.cells[self.reply.slot(self.at, slot) as usize];
+        }
+        self.cell_above(column)
+    }
+
+    #[inline(never)]
+    fn cell_above(self, column: &Declared) -> &'a Cell {
+        match self.above() {
+            Some(row) => row.cell(column),
+            None => panic!("a check reads the column {} and does not declare it", column.name),
         }
     }
 

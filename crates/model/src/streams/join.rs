@@ -1,6 +1,7 @@
 //! Joins the reports of all servers into streams.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use foldhash::fast::RandomState;
 use smol_str::SmolStr;
@@ -24,9 +25,30 @@ type Home<'a> = (Option<&'a SmolStr>, Option<&'a SmolStr>);
 /// The reports of the streams that have one name in one account.
 type Namesakes<'a> = BTreeMap<Home<'a>, Vec<StreamReport<'a>>>;
 
-pub(super) fn join(tables: &Tables<'_>, census: &Census, threads: usize) -> Streams {
+/// The joins of one epoch. A join depends only on JSZ and on what is known of the servers, and views with different
+/// endpoints nearly always know the same of these.
+#[derive(Default)]
+pub(crate) struct StreamJoins(Mutex<Vec<(Servers, Arc<Streams>)>>);
+
+impl StreamJoins {
+    pub(crate) fn get(&self, tables: &Tables<'_>, census: &Census, threads: usize) -> Arc<Streams> {
+        let servers = Servers::of(tables, census);
+        if tables.jsz().is_empty() {
+            return Arc::new(join(tables, &servers, threads));
+        }
+        let mut joins = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((_, streams)) = joins.iter().find(|(known, _)| *known == servers) {
+            return Arc::clone(streams);
+        }
+        let streams = Arc::new(join(tables, &servers, threads));
+        joins.push((servers, Arc::clone(&streams)));
+        streams
+    }
+}
+
+pub(super) fn join(tables: &Tables<'_>, servers: &Servers, threads: usize) -> Streams {
     let mut doubts = Doubts::default();
-    let (servers, accounts) = (Servers::of(tables, census), Accounts::of(tables.jsz()));
+    let accounts = Accounts::of(tables.jsz());
     let mut senders = Vec::new();
     for record in tables.jsz().iter().filter(|record| record.streams > 0) {
         match servers.find(record) {
@@ -38,7 +60,7 @@ pub(super) fn join(tables: &Tables<'_>, census: &Census, threads: usize) -> Stre
         .iter()
         .flat_map(|sender| sender.record.rows().map(move |row| StreamReport { sender, row }));
     let named = by_name(reports, &accounts, &mut doubts);
-    let parts = in_parts(named.len(), threads, &|part| vec![streams(&named[part], &servers)]);
+    let parts = in_parts(named.len(), threads, &|part| vec![streams(&named[part], servers)]);
     for (doubt, reports) in parts.iter().flat_map(|(_, part)| &part.0) {
         doubts.add(doubt.clone(), *reports);
     }

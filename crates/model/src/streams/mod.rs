@@ -26,6 +26,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use smol_str::SmolStr;
 
 pub use doubt::Doubt;
+pub(crate) use join::StreamJoins;
 pub use report::{ReportedReplica, ReportedStream};
 
 use crate::census::Census;
@@ -110,7 +111,7 @@ pub struct SilentReplica {
 impl Streams {
     /// Joins the streams in the tables of an epoch.
     pub fn of(tables: &Tables<'_>, census: &Census, threads: usize) -> Self {
-        join::join(tables, census, threads)
+        join::join(tables, &servers::Servers::of(tables, census), threads)
     }
 
     /// How many replicas their servers report.

@@ -8,7 +8,7 @@ use crate::census::Census;
 use crate::epoch::{JszRecord, ServerIdentity, Tables};
 
 /// The servers of an epoch.
-#[derive(Default)]
+#[derive(Default, PartialEq)]
 pub(super) struct Servers {
     known: BTreeMap<SmolStr, ServerIdentity>,
     /// Ids of servers that answered, by name.

@@ -212,7 +212,7 @@ impl Intervals {
         if open.draft.severity != severity || open.draft.key_fields != draft.key_fields {
             open.changes.push(change(&draft));
         }
-        let claim = draft.claim.clone().after(&open.draft.claim);
+        let claim = draft.claim.after(&open.draft.claim);
         open.draft = FindingDraft { claim, ..draft };
         open.last_seen = moment;
         open.tracks.insert(placed.track);

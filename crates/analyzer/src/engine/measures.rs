@@ -1,7 +1,6 @@
 //! Keeps the numbers that checks measure, so that a finding can show its curve from before it began.
 
-use std::collections::BTreeMap;
-
+use foldhash::fast::RandomState;
 use jiff::Timestamp;
 
 use super::episode::Episode;
@@ -21,7 +20,12 @@ const LIMIT_STEPS: usize = 32;
 
 /// What was measured, by check, subject and name of the number.
 #[derive(Default)]
-pub(super) struct Measures(BTreeMap<(usize, Number, &'static str), Measured>);
+pub(super) struct Measures {
+    /// Most lists have one number. They are in the order of the names.
+    #[expect(clippy::disallowed_types, reason = "it is only searched")]
+    by_subject: std::collections::HashMap<(usize, Number), Vec<Measured>, RandomState>,
+    count: usize,
+}
 
 struct Measured {
     values: Thinned,
@@ -62,7 +66,7 @@ impl Measures {
         context: &EpochContext,
         is_found: bool,
     ) {
-        let quiet = (COLUMNS / self.0.len().max(1)).clamp(LEAST, CURVE);
+        let quiet = (COLUMNS / self.count.max(1)).clamp(LEAST, CURVE);
         let last = (reading, context.time);
         let new = || Measured {
             values: Thinned::default(),
@@ -71,7 +75,14 @@ impl Measures {
             found: None,
             limit_steps: Vec::new(),
         };
-        let one = self.0.entry((check, subject, reading.name)).or_insert_with(new);
+        let all = self.by_subject.entry((check, subject)).or_insert_with(|| Vec::with_capacity(1));
+        let at =
+            all.binary_search_by_key(&reading.name, |one| one.last.0.name).unwrap_or_else(|at| {
+                all.insert(at, new());
+                self.count += 1;
+                at
+            });
+        let one = &mut all[at];
         let (before, at) = std::mem::replace(&mut one.last, last);
         let millis = millis_between(at, context.time);
         one.per_second = (millis > 0).then(|| (reading.value - before.value) * 1e3 / millis as f64);
@@ -88,7 +99,11 @@ impl Measures {
     pub(super) fn end_epoch(&mut self, epoch: usize) {
         if epoch.is_multiple_of(REMEMBERED) {
             let is_recent = |(last, _): (usize, f64)| last + REMEMBERED > epoch;
-            self.0.retain(|_, one| one.found.is_some() || one.values.last().is_some_and(is_recent));
+            self.by_subject.retain(|_, all| {
+                all.retain(|one| one.found.is_some() || one.values.last().is_some_and(is_recent));
+                !all.is_empty()
+            });
+            self.count = self.by_subject.values().map(Vec::len).sum();
         }
     }
 
@@ -99,7 +114,7 @@ impl Measures {
         finding: &Episode,
         (epochs, pauses): (usize, &[Pause]),
     ) -> Option<Measure> {
-        let own = self.0.range((check, subject, "")..(check, subject + 1, "")).map(|(_, one)| one);
+        let own = self.by_subject.get(&(check, subject))?.iter();
         let one = own.filter(|one| one.found.is_some()).max_by_key(|one| one.found)?;
         let (reading, _) = one.last;
         let breakdown =

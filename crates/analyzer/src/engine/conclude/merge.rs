@@ -36,10 +36,15 @@ impl Episodes {
     }
 
     pub(super) fn extend(&mut self, episodes: Vec<Episode>) {
-        for episode in episodes {
+        for (at, episode) in (self.all.len()..).zip(&episodes) {
             let of_check = self.positions.entry(episode.check.code).or_default();
-            of_check.entry(episode.subject.clone()).or_default().push(self.all.len());
-            self.all.push(episode);
+            of_check.entry(episode.subject.clone()).or_default().push(at);
+        }
+        // The first list is by far the largest, and a copy would double its memory.
+        if self.all.is_empty() {
+            self.all = episodes;
+        } else {
+            self.all.extend(episodes);
         }
     }
 

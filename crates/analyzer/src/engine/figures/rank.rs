@@ -1,7 +1,7 @@
 //! Ranks the rows of a table, and chooses those that a report lists.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use nats_hindsight_model::order::Order as _;
 
@@ -109,12 +109,60 @@ pub(super) fn sort<V: Ranked>(rows: &mut Vec<TableRow<V>>) {
     rows.extend(keyed.into_iter().map(|(_, row)| row));
 }
 
-/// A table of all rows, or of those that a page shows.
-pub(super) fn table<V: Ranked>(mut rows: Vec<TableRow<V>>, partial: bool, all: bool) -> Table<V> {
+/// Rows that are held before those are dropped that a page cannot show any more.
+const HELD: usize = 20 * LISTED;
+
+/// A table of all rows, or of those that a page shows. Only a few of a hundred thousand are in memory at a time.
+pub(super) fn table<V: Ranked>(
+    rows: impl IntoIterator<Item = TableRow<V>>,
+    partial: bool,
+    all: bool,
+) -> Table<V> {
+    let (mut held, mut rest) = (Vec::new(), Rest::default());
+    for row in rows {
+        held.push(row);
+        if !all && held.len() >= HELD {
+            keep_candidates(&mut held, &mut rest);
+        }
+    }
+    choose(held, rest, partial, all)
+}
+
+/// Keeps the first rows by rank and by each measure.
+fn keep_candidates<V: Ranked>(rows: &mut Vec<TableRow<V>>, rest: &mut Rest) {
+    sort(rows);
+    let mut kept: BTreeSet<usize> = (0..LISTED).collect();
+    for (_, measure) in V::MEASURES {
+        let mut places: Vec<_> =
+            rows.iter().map(|row| Reverse(measure(&row.values))).zip(0_usize..).collect();
+        places.sort_unstable();
+        kept.extend(places.iter().take(LISTED).map(|(_, at)| at));
+    }
+    let mut is_dropped = (0..).map(|at| !kept.contains(&at));
+    let dropped: Vec<_> = rows.extract_if(.., |_| is_dropped.next() == Some(true)).collect();
+    add_to_rest(&dropped, rest);
+}
+
+fn add_to_rest<V: Ranked>(rows: &[TableRow<V>], rest: &mut Rest) {
+    rest.count += rows.len();
+    for (field, of) in V::SUMS {
+        let before = rest.sums.get(*field).copied();
+        if let Some(total) = sum(rows.iter().map(|row| of(&row.values)).chain([before])) {
+            rest.sums.insert((*field).to_owned(), total);
+        }
+    }
+}
+
+fn choose<V: Ranked>(
+    mut rows: Vec<TableRow<V>>,
+    mut rest: Rest,
+    partial: bool,
+    all: bool,
+) -> Table<V> {
     sort(&mut rows);
-    let total = rows.len();
+    let total = rows.len() + rest.count;
     if all || total <= WHOLE {
-        return Table { total, partial, rows, rest: Rest::default() };
+        return Table { total, partial, rows, rest };
     }
     let mut shown = Vec::new();
     let stands_out = |row: &&TableRow<V>| {
@@ -133,10 +181,7 @@ pub(super) fn table<V: Ranked>(mut rows: Vec<TableRow<V>>, partial: bool, all: b
     if shown.is_empty() {
         shown.extend(rows.drain(..BY_MEASURE).map(in_group(RowGroup::First)));
     }
-    let sums = V::SUMS.iter().filter_map(|(field, of)| {
-        Some(((*field).to_owned(), sum(rows.iter().map(|row| of(&row.values)))?))
-    });
-    let rest = Rest { count: rows.len(), sums: sums.collect::<BTreeMap<_, _>>() };
+    add_to_rest(&rows, &mut rest);
     rows.truncate(LISTED - shown.len());
     shown.extend(rows.into_iter().map(in_group(RowGroup::Folded)));
     Table { total, partial, rows: shown, rest }
@@ -144,4 +189,33 @@ pub(super) fn table<V: Ranked>(mut rows: Vec<TableRow<V>>, partial: bool, all: b
 
 fn in_group<V>(group: RowGroup) -> impl Fn(TableRow<V>) -> TableRow<V> {
     move |row| TableRow { group: Some(group), ..row }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{ConnectionValues, HELD, Rest, TableRow, choose, table};
+    use crate::engine::figures::flags;
+    use crate::report::Subject;
+
+    #[test]
+    fn dropping_rows_early_gives_the_same_table() {
+        for spread in [1, 3, 50, 10_007] {
+            let rows = (0..3 * HELD as u64).map(|cid| {
+                let pending = (cid % 7 > 0).then_some(cid * 7919 % spread);
+                let rtt_ns = Some(cid * 104_729 % (spread + 2));
+                let values = ConnectionValues {
+                    cid,
+                    pending,
+                    peak_pending: pending,
+                    rtt_ns,
+                    ..ConnectionValues::default()
+                };
+                let server =
+                    Subject::Server { cluster: "A".into(), server: (cid % 5).to_string().into() };
+                TableRow { offline: cid % 211 == 0, ..flags::row(server, values, &[]) }
+            });
+            let plain = choose(rows.clone().collect(), Rest::default(), false, false);
+            assert_eq!(table(rows, false, false), plain, "{spread}");
+        }
+    }
 }

@@ -132,10 +132,10 @@ impl Moment<'_> {
     }
 
     /// The open connections, and those that are gone but are cited by a finding.
-    pub(super) fn connections(&self) -> Option<Vec<TableRow<ConnectionValues>>> {
+    pub(super) fn connections(&self) -> Option<impl Iterator<Item = TableRow<ConnectionValues>>> {
         let connections = self.sample.connections.as_ref()?;
-        let mut rows = Vec::new();
-        for Server { id, subject, max_pending, .. } in &self.sample.servers {
+        Some(self.sample.servers.iter().flat_map(|Server { id, subject, max_pending, .. }| {
+            let mut rows = Vec::new();
             // A server numbers its connections anew with each start.
             let since = self.history.get(subject).and_then(|it| it.process.as_ref());
             let cited = self.flags.connections(subject, since.map_or(0, |(_, since)| *since));
@@ -156,8 +156,8 @@ impl Moment<'_> {
                 let row = flags::row(subject.clone(), values, findings);
                 rows.push(TableRow { offline: open.is_none(), ..row });
             }
-        }
-        Some(rows)
+            rows
+        }))
     }
 
     /// The services that have an instance, and those without one that have a finding.

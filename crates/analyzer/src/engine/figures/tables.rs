@@ -48,19 +48,20 @@ impl Maker<'_> {
     }
 
     fn connections(&self) -> Option<Table<ConnectionValues>> {
-        let mut rows = self.moment.connections()?;
-        for account in rows.iter_mut().filter_map(|row| row.values.account.as_mut()) {
-            if let Some(name) = self.names.get(account.as_str()) {
-                *account = name.to_string();
+        let mut listed = 0;
+        let rows = self.moment.connections()?.map(|mut row| {
+            if let Some(name) = row.values.account.as_deref().and_then(|id| self.names.get(id)) {
+                row.values.account = Some(name.to_string());
             }
-        }
-        let counted = sum(self.moment.sample.servers.iter().map(|it| it.values.connections));
-        let listed = rows.iter().filter(|row| !row.offline).count() as u64;
-        // A collector may ask only for the connections of services, so an empty list proves nothing.
-        let is_known = !rows.is_empty() || counted == Some(0);
-        let partial = self.moment.is_partial() || counted > Some(listed);
+            listed += u64::from(!row.offline);
+            row
+        });
         // The subject of a connection is its server, whose series are not its own.
-        is_known.then(|| rank::table(rows, partial, self.all_rows))
+        let mut table = rank::table(rows, self.moment.is_partial(), self.all_rows);
+        let counted = sum(self.moment.sample.servers.iter().map(|it| it.values.connections));
+        table.partial |= counted > Some(listed);
+        // A collector may ask only for the connections of services, so an empty list proves nothing.
+        (table.total > 0 || counted == Some(0)).then_some(table)
     }
 
     fn table<V: Ranked>(&self, rows: Vec<TableRow<V>>, partial: bool) -> Table<V> {

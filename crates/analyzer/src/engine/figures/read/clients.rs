@@ -43,6 +43,7 @@ pub(super) fn connections(view: &View<'_>, detail: Detail) -> Option<Connections
     view.replies::<ConnectionPage>().next()?;
     let mut all = Connections::default();
     for page in view.replies::<ConnectionPage>() {
+        let server = SmolStr::new(page.server);
         for row in page.row.below::<tables::Connection>() {
             let pending = row.get(open::PENDING).ok();
             let is_wanted = detail == Detail::Rows || pending > Some(0);
@@ -63,7 +64,7 @@ pub(super) fn connections(view: &View<'_>, detail: Detail) -> Option<Connections
                 ..ConnectionValues::default()
             };
             // Several lists may show a connection.
-            let known = all.open.entry((page.server.into(), cid)).or_insert_with(|| values.clone());
+            let known = all.open.entry((server.clone(), cid)).or_insert_with(|| values.clone());
             known.pending = known.pending.max(values.pending);
             known.account = known.account.take().or(values.account);
         }

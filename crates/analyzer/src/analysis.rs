@@ -102,6 +102,13 @@ impl<'a> Analysis<'a> {
         self
     }
 
+    /// Reports the beginning and the end of each stage of the work.
+    #[doc(hidden)]
+    pub fn with_stopwatch(mut self, start: engine::StartStage) -> Self {
+        self.request.stopwatch.0 = Some(start);
+        self
+    }
+
     /// The report, and what our commands need beside it.
     #[doc(hidden)]
     pub fn outcome(&self, intake: &Intake) -> Result<Outcome, EngineError> {

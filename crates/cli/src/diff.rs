@@ -10,15 +10,18 @@ use nats_hindsight_analyzer::engine::Options;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::Sentence;
 use nats_hindsight_changes::diff::{self, Diff, Moment, Range};
+use nats_hindsight_messages::Messages;
 use nats_hindsight_model::intake::Intake;
 use nats_hindsight_render::json;
 use nats_hindsight_settings::Loader;
 use nats_hindsight_settings::range::Bounds;
 use nats_hindsight_settings::time::Time;
+use nats_hindsight_snapshot::format::Limits;
 
 use crate::error::{CliError, print_message};
 use crate::output::{Format, epoch_time, print_plain};
 use crate::progress::Progress;
+use crate::quick::{Needed, Question};
 use crate::selection::Selection;
 use crate::sources;
 
@@ -40,6 +43,9 @@ pub(crate) struct DiffArgs {
     after: Option<OsString>,
     #[command(flatten)]
     selection: Selection,
+    /// Read only the epochs at the selected time. Findings that need a longer history are left out.
+    #[arg(long)]
+    quick: bool,
     /// Format of the output.
     #[arg(long, value_enum, default_value_t)]
     format: Format,
@@ -57,9 +63,9 @@ struct Compared {
 
 pub(crate) fn run(args: &DiffArgs, mut loader: Loader) -> Result<ExitCode, CliError> {
     let options = loader.options(args.config.as_deref(), &[])?;
-    let moments = |argument: &OsStr| moments(argument, &args.selection, &options);
+    let moments = |argument: &OsStr| moments(argument, args, &options);
     let compared = match &args.after {
-        None => first_and_last(&args.before, &args.selection, &options)?.ok_or(&args.before),
+        None => first_and_last(&args.before, args, &options)?.ok_or(&args.before),
         Some(later) => match (moments(&args.before)?, moments(later)?) {
             (before, _) if before.is_empty() => Err(&args.before),
             (_, after) if after.is_empty() => Err(later),
@@ -105,7 +111,8 @@ fn place(argument: &OsStr) -> Result<(OsString, [Option<Time>; 2]), CliError> {
 }
 
 /// Opens the recording of an argument, and selects its time by the argument or by the options.
-fn open(argument: &OsStr, selection: &Selection) -> Result<(Intake, Range), CliError> {
+fn open(argument: &OsStr, args: &DiffArgs) -> Result<(Intake, Range), CliError> {
+    let selection = &args.selection;
     let (path, [from, to]) = place(argument)?;
     let (typed, has_time) = (argument.to_string_lossy(), from.is_some() || to.is_some());
     if has_time && selection.has_range() {
@@ -113,41 +120,62 @@ fn open(argument: &OsStr, selection: &Selection) -> Result<(Intake, Range), CliE
             "{typed} has a time of its own; use either `@` or --from and --to"
         )));
     }
-    let intake = sources::open_paths(&[path])?;
-    let range = if has_time {
-        let bounds = Bounds::argument(typed.into(), from.as_ref(), to.as_ref());
-        bounds.select(&selection.starts(&intake)?)?
+    let needed = if args.after.is_none() {
+        Needed::FirstAndLast
+    } else if from.is_some() || selection.from.is_some() {
+        Needed::All
     } else {
-        selection.range(&intake)?
+        Needed::Last
+    };
+    let question = if has_time {
+        Question {
+            selection,
+            bounds: Bounds::argument(typed.into(), from.as_ref(), to.as_ref()),
+            needed,
+        }
+    } else {
+        selection.question(None, needed)
+    };
+    let (range, intake) = if args.quick {
+        let limits = Limits::default();
+        let excerpt = question.open_sources(
+            &sources::named(&[path], &limits)?,
+            &limits,
+            Messages::default(),
+        )?;
+        (excerpt.range, excerpt.intake)
+    } else {
+        let intake = sources::open_paths(&[path])?;
+        (question.bounds.select(&selection.starts(&intake)?)?, intake)
     };
     Ok((intake, Range { from: range.from, until: range.to }))
 }
 
 fn moments<'a>(
     argument: &OsStr,
-    selection: &Selection,
+    args: &DiffArgs,
     options: &'a Options,
 ) -> Result<Vec<Moment<'a>>, CliError> {
-    let (intake, range) = open(argument, selection)?;
+    let (intake, range) = open(argument, args)?;
     let progress = Progress::count("judging");
     let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
     let mut moments = diff::moments(&intake, options, range, &show)?;
-    moments.retain(|moment| selection.includes(&moment.system));
+    moments.retain(|moment| args.selection.includes(&moment.system));
     Ok(moments)
 }
 
 /// Compares the first and the last epoch of each system; `None` if there is no epoch.
 fn first_and_last(
     argument: &OsStr,
-    selection: &Selection,
+    args: &DiffArgs,
     options: &Options,
 ) -> Result<Option<Compared>, CliError> {
-    let (intake, range) = open(argument, selection)?;
+    let (intake, range) = open(argument, args)?;
     let progress = Progress::count("judging");
     let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
     let mut compared = Compared::default();
     for [first, last] in diff::first_and_last(&intake, options, range, &show)? {
-        match selection.includes(&last.system) {
+        match args.selection.includes(&last.system) {
             true if first.epoch.time == last.epoch.time => {
                 compared.left_out.push(not_compared(&last, "it has only one epoch"));
             }

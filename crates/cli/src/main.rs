@@ -24,6 +24,7 @@ mod manual;
 mod output;
 mod progress;
 mod query;
+mod quick;
 mod redact;
 mod results;
 mod selection;

@@ -12,6 +12,7 @@ use nats_hindsight_settings::range::{Bounds, Range};
 use nats_hindsight_settings::time::Time;
 
 use crate::error::CliError;
+use crate::quick::{Needed, Question};
 
 /// Most systems that an error names.
 const NAMED: usize = 10;
@@ -59,7 +60,7 @@ impl Selection {
 
     /// The selected time range.
     pub(crate) fn range(&self, intake: &Intake) -> Result<Range, CliError> {
-        Ok(Bounds::options(self.from.as_ref(), self.to.as_ref()).select(&self.starts(intake)?)?)
+        Ok(self.bounds(None).select(&self.starts(intake)?)?)
     }
 
     /// Restricts a report to its range or to the moment `at`.
@@ -69,14 +70,22 @@ impl Selection {
         intake: &Intake,
         options: &mut Options,
     ) -> Result<(), CliError> {
-        if let Some(at) = at {
-            let bounds = Bounds::argument(format!("--at {at}"), None, Some(at));
-            options.at = bounds.select(&self.starts(intake)?)?.to;
-        } else if self.has_range() {
-            let range = self.range(intake)?;
-            (options.from, options.to) = (range.from, range.to);
+        if at.is_some() || self.has_range() {
+            set_range(options, self.bounds(at).select(&self.starts(intake)?)?, at);
         }
         Ok(())
+    }
+
+    fn bounds<'a>(&'a self, at: Option<&'a Time>) -> Bounds<'a> {
+        match at {
+            Some(at) => Bounds::argument(format!("--at {at}"), None, Some(at)),
+            None => Bounds::options(self.from.as_ref(), self.to.as_ref()),
+        }
+    }
+
+    /// What `--quick` has to read of the range, or of the time up to `at`.
+    pub(crate) fn question<'a>(&'a self, at: Option<&'a Time>, needed: Needed) -> Question<'a> {
+        Question { selection: self, bounds: self.bounds(at), needed }
     }
 
     /// Removes the epochs and logs of other systems, and returns the selected time range.
@@ -119,6 +128,15 @@ impl Selection {
         let epochs =
             systems.iter().filter(|system| system.label == *name).flat_map(|system| &system.epochs);
         Ok(Some(epochs.map(|(at, _)| *at).collect()))
+    }
+}
+
+/// Restricts a report to a range, or to its end if it comes from `--at`.
+pub(crate) fn set_range(options: &mut Options, range: Range, at: Option<&Time>) {
+    if at.is_some() {
+        options.at = range.to;
+    } else {
+        (options.from, options.to) = (range.from, range.to);
     }
 }
 

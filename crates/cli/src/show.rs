@@ -18,13 +18,14 @@ use nats_hindsight_settings::time::Time;
 use crate::error::{CliError, print_message};
 use crate::output::{Color, columns, print, print_plain, printed};
 use crate::progress::Progress;
+use crate::quick::Needed;
 use crate::selection::{self, Selection};
 use crate::sources::{self, SourceArgs};
 
 const EXAMPLES: &str = "\
 Examples:
   hindsight show servers recordings
-  hindsight show streams recordings --at 18:41:22
+  hindsight show streams recordings --at 18:41:22 --quick
   hindsight show consumers audit-archive.zip --format csv > consumers.csv
 
 Exit codes:
@@ -45,6 +46,9 @@ pub(crate) struct ShowArgs {
     at: Option<Time>,
     #[command(flatten)]
     selection: Selection,
+    /// Read only the epochs at the selected time. Findings that need a longer history are left out.
+    #[arg(long)]
+    quick: bool,
     /// Format of the table.
     #[arg(long, value_enum, default_value_t)]
     format: Format,
@@ -118,12 +122,20 @@ impl Table {
 /// Prints the table of each system that has data for it.
 pub(crate) fn run(args: &ShowArgs, mut loader: Loader, color: Color) -> Result<ExitCode, CliError> {
     let mut options = loader.options(args.config.as_deref(), &args.set)?;
-    let intake = sources::open(&args.sources, loader.rules().messages())?;
+    let (at, messages) = (args.at.as_ref(), loader.rules().messages());
+    let intake = if args.quick {
+        let excerpt = args.selection.question(at, Needed::Last).open(&args.sources, messages)?;
+        selection::set_range(&mut options, excerpt.range, at);
+        excerpt.intake
+    } else {
+        let intake = sources::open(&args.sources, messages)?;
+        args.selection.restrict(at, &intake, &mut options)?;
+        intake
+    };
     if intake.epochs.is_empty() && !intake.has_logs() {
         print_message("error", sources::without_epochs(&intake));
         return Ok(ExitCode::from(3));
     }
-    args.selection.restrict(args.at.as_ref(), &intake, &mut options)?;
     let progress = Progress::count("judging");
     let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
     let report = engine::analyze_with_all_rows(&intake, &options, &show)?;

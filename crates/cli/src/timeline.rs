@@ -18,6 +18,7 @@ use crate::error::{CliError, print_message};
 use crate::finding_id::{self, Named};
 use crate::output::{Format, event_line, print_plain};
 use crate::progress::Progress;
+use crate::quick::Needed;
 use crate::selection::Selection;
 use crate::sources::{self, SourceArgs};
 
@@ -35,6 +36,9 @@ pub(crate) struct TimelineArgs {
     sources: SourceArgs,
     #[command(flatten)]
     selection: Selection,
+    /// Read only the epochs at the selected time. Findings that need a longer history are left out.
+    #[arg(long)]
+    quick: bool,
     /// Show what happened around a finding (the start of its id), or around all findings of a check.
     #[arg(long, visible_alias = "around", value_name = "ID|CODE|SLUG")]
     finding: Option<String>,
@@ -55,12 +59,18 @@ fn duration(text: &str) -> Result<SignedDuration, String> {
 
 pub(crate) fn run(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, CliError> {
     let options = loader.options(args.config.as_deref(), &[])?;
-    let intake = sources::open(&args.sources, loader.rules().messages())?;
+    let messages = loader.rules().messages();
+    let (range, intake) = if args.quick {
+        let excerpt = args.selection.question(None, Needed::All).open(&args.sources, messages)?;
+        (excerpt.range, excerpt.intake)
+    } else {
+        let intake = sources::open(&args.sources, messages)?;
+        (args.selection.range(&intake)?, intake)
+    };
     if intake.epochs.is_empty() && !intake.has_logs() && intake.platform().is_none() {
         print_message("error", sources::no_epoch(intake.inputs.len() + intake.problems.len()));
         return Ok(ExitCode::from(3));
     }
-    let range = args.selection.range(&intake)?;
     let progress = Progress::count("judging");
     let all = timeline(&intake, options, &|done, total| progress.show(done as u64, total as u64));
     drop(progress);

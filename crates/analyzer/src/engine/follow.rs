@@ -121,7 +121,7 @@ impl<'a> Follower<'a> {
                 epoch,
                 checks,
                 &options.settings,
-                (Extent::Findings, Some(&*sampler)),
+                (Request::default(), Some(&*sampler)),
                 &context,
                 cache,
             );

@@ -22,7 +22,7 @@ use super::prefetch::Prefetch;
 use super::range::Range;
 use super::report::SystemEvidence;
 use super::timeline::{Judged, Timeline, Track};
-use super::{Progress, Stopped, platform, quoted};
+use super::{Progress, Stage, Stopped, platform, quoted};
 use crate::check::Check;
 use crate::pace::Pace;
 use crate::report::EpochRow;
@@ -77,7 +77,9 @@ impl Job<'_> {
             errors: self.errors(),
             unread: self.unread.get_or_init(|| Unread::of(self.intake)),
         };
-        Ok(timeline.finish(&evidence))
+        // The threads of the pool have the memory that the epochs left free.
+        let finish = || self.pool.install(|| timeline.finish(&evidence));
+        Ok(self.request.stopwatch.time(Stage::Shared("report"), finish))
     }
 
     fn replay(
@@ -95,7 +97,7 @@ impl Job<'_> {
         if contexts.len() > 1 {
             sampler = sampler.following_changes(self.request.lists_changes);
         }
-        let extent = (self.request.extent, Some(&sampler));
+        let wanted = (self.request, Some(&sampler));
         let prefetch = Prefetch::of(self.window(system));
         let at_a_time = system.epochs.len().clamp(1, prefetch.window());
         let cache = cache(self.checks).for_epochs(system.epochs.len());
@@ -112,7 +114,7 @@ impl Job<'_> {
                     let (index, cache, prefetch) = (&self.intake.epochs[*at], &cache, &prefetch);
                     scope.spawn_fifo(move |_| {
                         prefetch.fill(epoch, || {
-                            observe(index, self.checks, &options.settings, extent, context, cache)
+                            observe(index, self.checks, &options.settings, wanted, context, cache)
                         });
                     });
                 };

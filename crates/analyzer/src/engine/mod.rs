@@ -51,6 +51,7 @@ mod report;
 mod roll;
 mod rounding;
 mod stale;
+mod stopwatch;
 mod suspicions;
 mod thinned;
 mod timeline;
@@ -77,6 +78,8 @@ pub use moment::{Verdicts, first_epochs};
 pub(crate) use observe::unknown_lines;
 pub use options::Options;
 pub(crate) use options::{Extent, Request};
+#[doc(hidden)]
+pub use stopwatch::{Stage, StartStage};
 
 use timeline::Judged;
 

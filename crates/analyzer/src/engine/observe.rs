@@ -15,12 +15,14 @@ use rayon::prelude::*;
 use super::collector_gaps::{CollectorGaps, noted_causes};
 use super::coverage::Requests;
 use super::figures::{Sample, Sampler};
-use super::options::Extent;
+use super::options::{Extent, Request};
 use super::overview::Joins;
 use super::roll::Replies;
+use super::stopwatch::Stage;
 use super::triggers::Contacts;
 use crate::changes::State;
 use crate::check::{Check, Opaque, Scan};
+use crate::report::{EpochRow, rfc3339};
 use crate::settings::{CheckSettings, Settings};
 use crate::verdict::{EpochContext, Judgement, Judging};
 
@@ -66,6 +68,21 @@ pub(super) struct EpochSummary {
     pub(super) unreadable: Vec<(&'static str, String)>,
 }
 
+impl EpochSummary {
+    pub(super) fn into_row(self) -> EpochRow {
+        EpochRow {
+            index: self.context.epoch,
+            uuid: self.uuid,
+            time: rfc3339(self.time),
+            time_unknown: self.time_unknown,
+            from: None,
+            collector: self.collector,
+            complete: self.complete,
+            digest: self.digest,
+        }
+    }
+}
+
 /// What a check made of an epoch.
 #[expect(
     clippy::large_enum_variant,
@@ -85,13 +102,13 @@ pub(super) fn observe(
     index: &EpochIndex,
     checks: &[&'static Check],
     settings: &Settings,
-    (extent, sampler): (Extent, Option<&Sampler>),
+    (Request { extent, stopwatch, .. }, sampler): (Request, Option<&Sampler>),
     context: &EpochContext,
     cache: &DecodeCache,
 ) -> Observed {
     let all = checks.iter().fold(Endpoints::default(), |all, check| all.or(check.endpoints()));
     let wanted = |endpoint: &Endpoint| all.contains(endpoint);
-    let (epoch, problems) = load(index, &wanted, cache);
+    let (epoch, problems) = stopwatch.time(Stage::Shared("decode"), || load(index, &wanted, cache));
     let joins = JoinCache::with_threads(cache.threads());
     let asked = &epoch.header.asked;
     let context = EpochContext {
@@ -102,7 +119,9 @@ pub(super) fn observe(
     };
     let run = |check: &&'static Check| {
         let view = View::new(&epoch, check.endpoints(), &joins);
-        run_check(check, &view.with_settings(check.reads_settings()), settings, extent, context)
+        let view = view.with_settings(check.reads_settings());
+        stopwatch
+            .time(Stage::Observe(check.code), || run_check(check, &view, settings, extent, context))
     };
     let of_most = || joins_of_most(&epoch, checks, &joins);
     let (outputs, of_most) = if cache.threads() > 1 {
@@ -112,12 +131,14 @@ pub(super) fn observe(
         // If all threads have an epoch of their own, they would only wait for each other's joins.
         (checks.iter().map(run).collect(), of_most())
     };
-    let of_bound =
-        |bound| observe(bound, checks, settings, (Extent::Findings, None), &context, cache).outputs;
+    let of_bound = |bound| {
+        observe(bound, checks, settings, (Request::default(), None), &context, cache).outputs
+    };
     let view = View::new(&epoch, all, &joins);
     let observed = Observed {
-        sample: sampler.and_then(|sampler| sampler.sample(context.epoch, index, &view)),
-        state: sampler.and_then(|sampler| sampler.state(index, &epoch, &view)),
+        sample: stopwatch
+            .time(Stage::Shared("figures"), || sampler?.sample(context.epoch, index, &view)),
+        state: stopwatch.time(Stage::Shared("changes"), || sampler?.state(index, &epoch, &view)),
         contacts: of_most
             .census
             .as_ref()

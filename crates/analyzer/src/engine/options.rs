@@ -5,6 +5,7 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use nats_hindsight_model::order::Order as _;
 
+use super::stopwatch::Stopwatch;
 use crate::check::Check;
 use crate::settings::Settings;
 use crate::{inventory, registry};
@@ -28,6 +29,7 @@ pub(crate) enum Extent {
 pub(crate) struct Request {
     pub(crate) extent: Extent,
     pub(crate) lists_changes: bool,
+    pub(crate) stopwatch: Stopwatch,
 }
 
 /// What is to be judged, and how.

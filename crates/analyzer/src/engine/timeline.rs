@@ -18,11 +18,12 @@ use super::options::{Checks, Extent, Options, Request};
 use super::report::SystemEvidence;
 use super::roll::RollCall;
 use super::rounding;
+use super::stopwatch::{Stage, Stopwatch};
 use super::triggers::{Contacts, Step};
 use crate::changes::{DatedChange, State, Tracker};
 use crate::check::{Check, Opaque, Scan};
 use crate::pace::Pace;
-use crate::report::{EpochRow, Problem, SystemReport, rfc3339};
+use crate::report::{EpochRow, Problem, SystemReport};
 use crate::settings::CheckSettings;
 use crate::verdict::{EpochContext, Judgement, Judging, Reason};
 
@@ -47,6 +48,7 @@ pub(super) struct Timeline<'a> {
     pub(super) fold: Fold<'a>,
     coverage: Coverage,
     tracker: Tracker,
+    stopwatch: Stopwatch,
     /// `None` unless all changes are listed.
     changes: Option<Vec<DatedChange>>,
     pub(super) workloads: Option<&'a Joined>,
@@ -116,6 +118,7 @@ impl<'a> Timeline<'a> {
             fold: Fold::new(checks, options, request.extent),
             tracker: Tracker::default(),
             changes: request.lists_changes.then(Vec::new),
+            stopwatch: request.stopwatch,
             workloads: None,
             coverage: Coverage::default(),
             problems: Vec::new(),
@@ -143,7 +146,7 @@ impl<'a> Timeline<'a> {
 
     /// Lets all checks judge the next epoch.
     pub(super) fn judge(&mut self, observed: Observed, track: usize) -> EpochRow {
-        let Observed { epoch, outputs, joins, gaps, .. } = observed;
+        let Observed { mut epoch, outputs, joins, gaps, .. } = observed;
         let context = epoch.context;
         self.add_problems(&observed.problems, &epoch);
         self.coverage.add(context.epoch, &observed.requests);
@@ -153,13 +156,13 @@ impl<'a> Timeline<'a> {
         {
             self.fold.not_recorded(last, context.epoch, context.since_previous_ms());
         }
-        let in_order = track_state.advance(epoch.clocks);
+        let in_order = track_state.advance(std::mem::take(&mut epoch.clocks));
         let census = joins.census.as_deref();
         let clusters = census.map(|census| track_state.tracker.next_epoch(census, context.time));
         let servers = census.map(|census| &**census).zip(clusters.as_deref());
         let roll = RollCall::of(observed.replies, servers, context.time);
         self.fold.figures.add(observed.sample, clusters.as_deref(), &context, self.fold.extent);
-        let extent = self.fold.extent;
+        let (extent, stopwatch) = (self.fold.extent, self.stopwatch);
         // Checks do not depend on each other, so they judge in parallel.
         let mut judgements: Vec<Option<Judgement>> = outputs
             .into_par_iter()
@@ -170,13 +173,16 @@ impl<'a> Timeline<'a> {
                 let state = state.as_mut().filter(|_| in_order);
                 let settings = CheckSettings::new(check, &self.options.settings)
                     .with_workloads(self.workloads);
-                let mut judgement = judgement(settings, extent, output, state, context)?;
+                let judge = || judgement(settings, extent, output, state, context);
+                let mut judgement = stopwatch.time(Stage::Judge(check.code), judge)?;
                 gaps.correct(&mut judgement, check.endpoints(), check.required);
                 Some(judgement)
             })
             .collect();
         if in_order {
-            self.follow_changes(track, observed.state, &observed.contacts, &context);
+            stopwatch.time(Stage::Shared("changes"), || {
+                self.follow_changes(track, observed.state, &observed.contacts, &context);
+            });
         }
         if let Some(bounds) = observed.bounds {
             self.keep_decided(&mut judgements, bounds, track, context);
@@ -194,16 +200,7 @@ impl<'a> Timeline<'a> {
             }
         }
         self.fold.end_epoch(track, &joins, &context, roll.into_presence());
-        EpochRow {
-            index: context.epoch,
-            uuid: epoch.uuid,
-            time: rfc3339(epoch.time),
-            time_unknown: epoch.time_unknown,
-            from: None,
-            collector: epoch.collector,
-            complete: epoch.complete,
-            digest: epoch.digest,
-        }
+        epoch.into_row()
     }
 
     fn follow_changes(
@@ -270,7 +267,8 @@ impl<'a> Timeline<'a> {
         let label = Some(self.label.as_str());
         let problems = judgement.problems.iter();
         self.problems.extend(problems.map(|(kind, text)| Problem::new(kind, text.clone(), label)));
-        self.fold.add((check, track), context, roll, judgement);
+        let stage = Stage::Fold(self.checks[check].code);
+        self.stopwatch.time(stage, || self.fold.add((check, track), context, roll, judgement));
     }
 
     fn add_problems(&mut self, problems: &[intake::Problem], epoch: &EpochSummary) {

@@ -8,9 +8,10 @@ mod outcome;
 mod report_file;
 mod saved;
 mod select;
+mod timings;
 mod view;
 
-use std::io;
+use std::io::{self, Write as _};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -33,8 +34,9 @@ use nats_hindsight_settings::time::Time;
 use crate::error::{CliError, print_message};
 use crate::output::{Color, print, printed};
 use crate::progress::Progress;
+use crate::quick::Needed;
 use crate::redact::secrets;
-use crate::selection::Selection;
+use crate::selection::{self, Selection};
 use crate::sources::{self, SourceArgs};
 use crate::{interrupt, results};
 use format::{Format, report_target};
@@ -75,6 +77,9 @@ pub(crate) struct AnalyzeArgs {
     /// Report only findings that overlap the last epoch at or before this time.
     #[arg(long, value_name = "TIME", conflicts_with_all = ["from", "to"])]
     at: Option<Time>,
+    /// Read only the epochs at the selected time. Findings that need a longer history are left out.
+    #[arg(long)]
+    quick: bool,
 
     /// Run only these checks, by code or slug. Separate several with commas or repeat the option.
     #[arg(long, value_name = "CODE|SLUG", value_delimiter = ',')]
@@ -129,6 +134,9 @@ pub(crate) struct AnalyzeArgs {
     /// Number of threads. Does not change the report.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     threads: Option<u16>,
+    /// Judge on one thread, and print the time of each stage and check to standard error.
+    #[arg(long, conflicts_with = "threads")]
+    timings: bool,
 }
 
 impl AnalyzeArgs {
@@ -231,7 +239,20 @@ fn read(
             .transpose()?;
         return named(report, Vec::new(), names);
     }
-    let mut intake = sources::open_sources(&sources, &limits, rules.messages())?;
+    let at = args.at.as_ref();
+    let mut intake = if args.quick {
+        let needed = if args.selection.has_range() { Needed::All } else { Needed::Last };
+        let excerpt = args.selection.question(at, needed).open_sources(
+            &sources,
+            &limits,
+            rules.messages(),
+        )?;
+        selection::set_range(options, excerpt.range, at);
+        inputs.add(&excerpt.snapshots);
+        excerpt.intake
+    } else {
+        sources::open_sources(&sources, &limits, rules.messages())?
+    };
     intake.set_log_zones(args.sources.log_zones());
     saved::note_skipped(paths, &intake);
     inputs.add(results::recorded_in(&intake));
@@ -239,7 +260,9 @@ fn read(
     let keys =
         intake.epochs.iter().filter_map(|it| Some(it.head.redacted.as_ref()?.key_id.as_str()));
     let names = args.names.as_deref().map(|map| secrets::restorer_for(map, keys)).transpose()?;
-    args.selection.restrict(args.at.as_ref(), &intake, options)?;
+    if !args.quick {
+        args.selection.restrict(at, &intake, options)?;
+    }
     let outcome = judge(args, &intake, options)?;
     let changes = timeline::of_changes(&outcome).into_iter();
     let changes = changes.map(|one| Changed { system: one.system, time: one.time, says: one.says });
@@ -280,7 +303,8 @@ fn options(
             inputs,
         )?;
     }
-    Ok(Options { threads: args.threads.map(usize::from), ..options })
+    let threads = if args.timings { Some(1) } else { args.threads.map(usize::from) };
+    Ok(Options { threads, ..options })
 }
 
 fn judge(
@@ -297,7 +321,13 @@ fn judge(
     if args.writes(&[Format::Html]) {
         analysis = analysis.with_changes();
     }
-    Ok(analysis.outcome(intake)?)
+    if !args.timings {
+        return Ok(analysis.outcome(intake)?);
+    }
+    let outcome = analysis.with_stopwatch(timings::start).outcome(intake)?;
+    drop(progress);
+    let _ = io::stderr().write_all(timings::table().as_bytes());
+    Ok(outcome)
 }
 
 /// A bare list of findings has no place for what was not seen, and an empty one reads as an all-clear.

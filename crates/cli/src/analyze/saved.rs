@@ -36,6 +36,8 @@ fn judging_option(args: &AnalyzeArgs) -> Option<&'static str> {
         ("--from", args.selection.from.is_some()),
         ("--to", args.selection.to.is_some()),
         ("--at", args.at.is_some()),
+        ("--quick", args.quick),
+        ("--timings", args.timings),
         ("--check", !args.check.is_empty()),
         ("--skip", !args.skip.is_empty()),
         ("--set", !args.set.is_empty()),

@@ -26,6 +26,7 @@ mod lines;
 mod names;
 mod open;
 mod origin;
+mod outline;
 mod parallel;
 mod problem;
 mod saved;
@@ -62,6 +63,8 @@ pub use names::ENTRY_SEPARATOR;
 #[doc(hidden)]
 pub use nats_hindsight_bundle::quoted::{Identity, Quote, QuotedError};
 pub use origin::EpochReader;
+#[doc(hidden)]
+pub use outline::{EpochStart, Outline};
 pub use problem::{Problem, REPORTED_TROUBLE};
 pub(crate) use saved::FROM_API;
 pub use saved::{Locator, UNKNOWN_TIME};
@@ -122,8 +125,15 @@ fn read(
     how: kinds::Reading<'_>,
     progress: &Progress<'_>,
 ) -> Result<Intake, IntakeError> {
+    read_inputs(discover::discover(sources, how.limits)?, how, progress)
+}
+
+fn read_inputs(
+    discovered: Vec<input::InputSource>,
+    how: kinds::Reading<'_>,
+    progress: &Progress<'_>,
+) -> Result<Intake, IntakeError> {
     let limits = how.limits;
-    let discovered = discover::discover(sources, limits)?;
     let mut opened = open::open_inputs(discovered, how, progress).ok_or(IntakeError::Stopped)?;
     let platform = Platform::of(std::mem::take(&mut opened.objects)).map(Arc::new);
     for input in &mut opened.inputs {

@@ -5,6 +5,7 @@ mod hostile;
 mod inspect;
 mod others;
 mod pipes;
+mod quick;
 mod selection;
 mod settings;
 pub(crate) mod support;

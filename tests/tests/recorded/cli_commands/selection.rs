@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::support::{EVEN, Ran, command, epoch, folder};
 
 /// Runs a command line in the folder of the fixtures. `more` are arguments that may contain spaces.
-fn run(line: &str, more: &[&dyn AsRef<OsStr>]) -> Ran {
+pub(super) fn run(line: &str, more: &[&dyn AsRef<OsStr>]) -> Ran {
     let output =
         command(&[]).args(line.split(' ')).args(more).current_dir(fixtures()).output().unwrap();
     let text = |bytes| String::from_utf8(bytes).unwrap();
@@ -17,7 +17,7 @@ fn run(line: &str, more: &[&dyn AsRef<OsStr>]) -> Ran {
     Ran { code, stdout: text(output.stdout), stderr: text(output.stderr) }
 }
 
-fn list(line: &str, more: &[&dyn AsRef<OsStr>]) -> Vec<Value> {
+pub(super) fn list(line: &str, more: &[&dyn AsRef<OsStr>]) -> Vec<Value> {
     let ran = run(&format!("{line} --format json"), more);
     serde_json::from_str(&ran.stdout).unwrap_or_else(|_| panic!("{line}: {ran:?}"))
 }

@@ -41,7 +41,7 @@ const PODS: usize = 20_000;
   cargo xtask bench --archives --beside target/dist/hindsight")]
 pub(crate) struct Bench {
     /// What to measure
-    #[arg(long, value_enum, value_delimiter = ',', default_value = "archive,day,log,pods")]
+    #[arg(long, value_enum, value_delimiter = ',', default_value = "archive,day,idle,log,pods")]
     parts: Vec<Part>,
     /// The same as `--parts archive`
     #[arg(long, conflicts_with_all = ["parts", "epochs"])]
@@ -85,6 +85,10 @@ enum Part {
     Archive,
     /// A day of recordings, against unpacking it and passing over its JSON
     Day,
+    /// The same with nine of ten streams idle
+    Idle,
+    /// The HTML page of the day, against the text report
+    Formats,
     /// A large server log on one thread, against `grep -c`
     Log,
     /// A list of 20,000 Kubernetes pods, against a tenth of it
@@ -151,7 +155,10 @@ impl Stage<'_> {
         let Bench { runs, epochs, ref query, .. } = *self.bench;
         let input = match part {
             Part::Archive => archives::large(self.inputs)?,
-            Part::Day | Part::Redact | Part::Sql => day::recording(self.inputs, epochs.into())?,
+            Part::Idle => day::idle_recording(self.inputs, epochs.into())?,
+            Part::Day | Part::Formats | Part::Redact | Part::Sql => {
+                day::recording(self.inputs, epochs.into())?
+            }
             Part::Log => log::large(self.inputs, self.bench.log_size)?,
             Part::Pods => pods::list(self.inputs, PODS)?,
             Part::Tenfold => day::recording(self.inputs, usize::from(epochs) * 10)?,
@@ -161,7 +168,8 @@ impl Stage<'_> {
         }
         let groups = match part {
             Part::Archive => vec![self.archive(&input.path)?],
-            Part::Day => vec![self.day(&input.path)?, self.formats(&input.path)?],
+            Part::Day | Part::Idle => vec![self.day(&input.path)?],
+            Part::Formats => vec![self.formats(&input.path)?],
             Part::Log => vec![self.log(&input.path)?],
             Part::Pods => vec![self.pods()?],
             Part::Redact => {
@@ -192,10 +200,14 @@ impl Stage<'_> {
     fn day(&self, day: &Path) -> Any<Vec<Taken>> {
         let floors =
             [("unpacking", "unpack"), ("unpacking and passing over the JSON", "pass-over")];
-        let floors = floors.map(|(name, floor)| {
+        let [unpack, pass_over] = floors.map(|(name, floor)| {
             Contender::new(name, &self.xtask, &["bench", "--floor", floor, "--of"]).arg(day)
         });
-        self.against(day, floors)
+        let at = format!("{}m", self.bench.epochs / 2);
+        let arguments = ["show", "streams", "--quick", "--at", &at];
+        let show =
+            Contender::new("`hindsight show streams --quick --at …`", &self.hindsight, &arguments);
+        self.against(day, [unpack, pass_over, show.arg(day)])
     }
 
     fn log(&self, log: &Path) -> Any<Vec<Taken>> {

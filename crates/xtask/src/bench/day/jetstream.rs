@@ -7,7 +7,7 @@ use serde_json::value::RawValue;
 
 use super::form::{Fill, Holes, either, form, holes, list, map, number, part, text};
 use super::recorded::Recorded;
-use super::system::{At, MAX_AGE, MESSAGE, SERVERS};
+use super::system::{At, MESSAGE, SERVERS};
 use super::{FOLLOWER, LEADER};
 use crate::bench::Any;
 use crate::bench::chance::Dice;
@@ -96,13 +96,13 @@ fn stream(json: &str) -> Any<Fill> {
         "/created" => text(|at| at.just_before(0, 1)),
         "/config/name" => text(stream_name),
         "/config/subjects/0" => text(|at| format!("orders.{}.>", at.item)),
-        "/config/max_age" => number(|at| u64::from(at.has_max_age()) * MAX_AGE * 60_000_000_000),
+        "/config/max_age" => number(|at| at.max_age_minutes() * 60_000_000_000),
         "/state/messages" => number(At::messages),
         "/state/bytes" => number(|at| at.messages() * MESSAGE),
         "/state/first_seq" => number(At::first_seq),
         "/state/first_ts" => text(|at| at.just_before(at.first_minute(), 2)),
         "/state/last_seq" => number(At::last_seq),
-        "/state/last_ts" => text(|at| at.just_before(at.minute(), 2)),
+        "/state/last_ts" => text(|at| at.just_before(at.last_minute(), 2)),
         "/stream_raft_group" => text(|at| group_name('S', at)),
         "/consumer_raft_groups/0/raft_group" => text(|at| group_name('C', at)),
     ];
@@ -161,9 +161,9 @@ impl Group {
             "/wal/messages" => number(move |at| index(at) % 256 + 1),
             "/wal/bytes" => number(move |at| (index(at) % 256 + 1) * MESSAGE),
             "/wal/first_seq" => number(move |at| index(at) - index(at) % 256),
-            "/wal/first_ts" => text(|at| at.just_before(at.minute() - 1, 40 + at.server)),
+            "/wal/first_ts" => text(|at| at.just_before(at.last_minute() - 1, 40 + at.server)),
             "/wal/last_seq" => number(index),
-            "/wal/last_ts" => text(|at| at.just_before(at.minute(), 60 + at.server)),
+            "/wal/last_ts" => text(|at| at.just_before(at.last_minute(), 60 + at.server)),
             "/peers" => map(peers, text(|at| at.remote().raft_id()), self.peer(json)?),
         ];
         all.retain(|(pointer, _)| pointer != "/voted_for" || part(json, pointer).is_ok());

@@ -34,14 +34,24 @@ const CLIENTS: &str = "jetstream";
 
 /// A recording of so many epochs in `folder`, generated unless it is there already.
 pub(super) fn recording(folder: &Path, epochs: usize) -> Any<Input> {
-    let plan = Plan { epochs, streams: 1000 };
+    of_plan(folder, Plan { epochs, streams: 1000, is_mostly_idle: false })
+}
+
+/// The same with nine of ten streams idle.
+pub(super) fn idle_recording(folder: &Path, epochs: usize) -> Any<Input> {
+    of_plan(folder, Plan { epochs, streams: 1000, is_mostly_idle: true })
+}
+
+fn of_plan(folder: &Path, plan: Plan) -> Any<Input> {
+    let epochs = plan.epochs;
+    let (name, kind) = if plan.is_mostly_idle { ("idle", "mostly idle ") } else { ("epochs", "") };
     let description = format!(
-        "{epochs} epochs of {SERVERS} servers, {} streams with a consumer each, and {} service \
+        "{epochs} epochs of {SERVERS} servers, {} {kind}streams with a consumer each, and {} service \
          instances",
         plan.streams,
         SERVICES * INSTANCES
     );
-    let path = folder.join(format!("epochs-{epochs}"));
+    let path = folder.join(format!("{name}-{epochs}"));
     Input::reuse_or_generate(&path, &description, |path| generate(plan, path))
 }
 

@@ -32,6 +32,8 @@ pub(super) struct Plan {
     pub(super) epochs: usize,
     /// Streams, each with three replicas and one consumer.
     pub(super) streams: usize,
+    /// Whether nine of ten streams get no messages during the recording.
+    pub(super) is_mostly_idle: bool,
 }
 
 /// The position of a value in the recording.
@@ -196,8 +198,22 @@ impl At {
         self.server == self.members()[0]
     }
 
-    pub(super) fn has_max_age(self) -> bool {
+    fn has_max_age(self) -> bool {
         self.item % 50 != 3
+    }
+
+    /// The messages of an idle stream do not expire during the recording.
+    pub(super) fn max_age_minutes(self) -> u64 {
+        u64::from(self.has_max_age()) * if self.is_idle() { 30 * 24 * 60 } else { MAX_AGE }
+    }
+
+    fn is_idle(self) -> bool {
+        self.plan.is_mostly_idle && self.item % 10 != 7
+    }
+
+    /// The minute of the last message.
+    pub(super) fn last_minute(self) -> u64 {
+        if self.is_idle() { AGE } else { self.minute() }
     }
 
     /// Messages that were published until a minute, at 20 to 600 a minute. The streams whose consumer
@@ -209,12 +225,12 @@ impl At {
     }
 
     pub(super) fn last_seq(self) -> u64 {
-        self.published(self.minute())
+        self.published(self.last_minute())
     }
 
     /// The minute of the oldest message.
     pub(super) fn first_minute(self) -> u64 {
-        if self.has_max_age() { self.minute() - MAX_AGE + 1 } else { 0 }
+        if self.has_max_age() { self.last_minute() - MAX_AGE + 1 } else { 0 }
     }
 
     pub(super) fn first_seq(self) -> u64 {
@@ -240,10 +256,13 @@ impl At {
 
     /// The minute of the consumer's last acknowledgement.
     pub(super) fn acked_minute(self) -> u64 {
-        if self.is_stalled() { AGE + self.hour(12) as u64 - 1 } else { self.minute() }
+        if self.is_stalled() { AGE + self.hour(12) as u64 - 1 } else { self.last_minute() }
     }
 
     pub(super) fn acked(self) -> u64 {
+        if self.is_idle() {
+            return self.last_seq();
+        }
         let minute = self.acked_minute();
         self.published(minute) - self.published(minute - 1) % 8
     }

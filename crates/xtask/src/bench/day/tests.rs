@@ -14,7 +14,8 @@ use crate::bench::floor::Floor;
 #[test]
 fn a_small_day_is_a_sound_recording_with_the_planned_incidents() {
     let folder = tempfile::tempdir().unwrap();
-    let json = generate(Plan { epochs: 48, streams: 12 }, folder.path()).unwrap();
+    let json =
+        generate(Plan { epochs: 48, streams: 12, is_mostly_idle: false }, folder.path()).unwrap();
     for floor in [Floor::Unpack, Floor::PassOver] {
         assert!(floor.run(folder.path()).unwrap() as u64 > json, "{floor:?} skips replies");
     }

@@ -149,7 +149,12 @@ impl<'a> Fold<'a> {
         for (subjects, verdicts) in &judgement.plain {
             self.add_plain(check, &placed, (subjects, verdicts), &mut blame);
         }
-        self.add_readings(check, context, judgement.readings);
+        self.add_readings(
+            check,
+            context,
+            judgement.readings,
+            judgement.plain.first().map(|it| &it.0),
+        );
         self.names.extend(judgement.names);
         for allowed in judgement.exceptions {
             self.exceptions.entry((check, allowed)).or_default().insert(epoch);
@@ -168,9 +173,9 @@ impl<'a> Fold<'a> {
         check: usize,
         context: &EpochContext,
         readings: Vec<(Arc<Subject>, Reading)>,
+        table: Option<&Subjects>,
     ) {
-        for (subject, reading) in readings {
-            let number = self.numbers.of(subject);
+        for (number, reading) in self.numbers.along(table, readings) {
             let of = self.intervals[check].get(number);
             let is_found = of.and_then(|of| of.verdict_in(context.epoch)) == Some("finding");
             self.measures.add((check, number), reading, context, is_found);

@@ -131,9 +131,9 @@ impl Job<'_> {
                 Ok(())
             })
         });
-        // Freeing these takes a while, so another thread does it while the report is made.
+        // The report can then use their memory.
         let states = timeline.take_states();
-        self.pool.spawn(move || drop((cache, states)));
+        self.pool.join(|| drop(cache), || drop(states));
         judged.map(|()| epochs)
     }
 

@@ -46,6 +46,21 @@ impl Numbers {
         numbers
     }
 
+    /// Replaces subjects by their numbers. Those that come in the order of a table need no search.
+    pub(super) fn along<V>(
+        &mut self,
+        table: Option<&Subjects>,
+        values: Vec<(Arc<Subject>, V)>,
+    ) -> Vec<(Number, V)> {
+        let numbers = table.map(|table| self.of_table(table)).unwrap_or_default();
+        let (subjects, mut at) = (table.map_or(&[][..], |table| table), 0);
+        let numbered = values.into_iter().map(|(subject, value)| {
+            at += subjects[at..].iter().take_while(|other| !Arc::ptr_eq(other, &subject)).count();
+            (numbers.get(at).copied().unwrap_or_else(|| self.of(subject)), value)
+        });
+        numbered.collect()
+    }
+
     /// The number of a subject, if it has one.
     pub(super) fn get(&self, subject: &Subject) -> Option<Number> {
         self.known.get(subject).copied()

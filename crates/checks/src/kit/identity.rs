@@ -8,7 +8,7 @@ use smol_str::SmolStr;
 use super::{Entity, Seen};
 
 /// Which of all subjects of one name an epoch shows, and who reported it. All checks share it.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, PartialEq)]
 pub(super) struct Incarnation {
     pub(super) identity: Option<Arc<Identity>>,
     /// Only for a subject that can be deleted.
@@ -23,7 +23,8 @@ pub(super) struct Speaker {
 }
 
 impl Incarnation {
-    pub(super) fn of<'a, T: Entity>(seen: &Seen<'a, T>) -> &'a Self {
+    /// If nothing changed it shares the values of `before`, so that further checks compare only their addresses.
+    pub(super) fn of<'a, T: Entity>(seen: &Seen<'a, T>, before: &Self) -> &'a Self {
         seen.entries.incarnations[seen.at].get_or_init(|| {
             let speaker = match seen.told() {
                 Ok(told) if T::CAN_BE_DELETED => Some(Arc::new(Speaker {
@@ -32,7 +33,8 @@ impl Incarnation {
                 })),
                 _ => None,
             };
-            Self { identity: T::identity(seen).map(Arc::new), speaker }
+            let now = Self { identity: T::identity(seen).map(Arc::new), speaker };
+            if now == *before { before.clone() } else { now }
         })
     }
 

@@ -209,7 +209,8 @@ impl<T: Entity> Rule<T> {
     /// Judges a subject that is there. If it replaces an earlier one of the same name, the finding of that one is over.
     fn judge_seen(&self, seen: &Seen<'_, T>, known: &mut Known, out: &mut Judging<'_>) -> Judged {
         if let Some(was) = &known.incarnation.identity
-            && let Incarnation { identity: Some(now), speaker } = Incarnation::of(seen)
+            && let Incarnation { identity: Some(now), speaker } =
+                Incarnation::of(seen, &known.incarnation)
             && !now.is_same(was)
         {
             if known.is_bad && now.replaces(was, *speaker == known.incarnation.speaker) {
@@ -228,7 +229,7 @@ impl<T: Entity> Rule<T> {
             known.is_bad = matches!(outcome, Outcome::Bad(_));
         }
         if known.is_worth_keeping() {
-            known.incarnation.update(Incarnation::of(seen));
+            known.incarnation.update(Incarnation::of(seen, &known.incarnation));
         }
         known.unheard = 0;
         judged

@@ -4,6 +4,7 @@
 //! call it with mutations of recordings (`tests/tests/recorded/mutations.rs`), libFuzzer with
 //! inputs that reach new code (`fuzz/`).
 
+mod configuration;
 mod cursor;
 pub mod seeds;
 mod structs;
@@ -29,6 +30,7 @@ use nats_hindsight_verdict::settings::CheckSettings;
 
 use crate::recording::open_folder;
 
+pub use configuration::conf;
 pub use cursor::json;
 pub use structs::wire;
 

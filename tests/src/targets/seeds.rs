@@ -5,6 +5,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
+pub use super::configuration::configurations;
 use crate::bundles::sorted_entries;
 use crate::frames::{files, pieces};
 use crate::recording::fixtures;
@@ -14,7 +15,7 @@ use crate::recording::scenarios;
 const LARGEST: usize = 24 << 10;
 
 /// The seeds of every target, by its name.
-pub fn all() -> [(&'static str, Vec<Vec<u8>>); 9] {
+pub fn all() -> [(&'static str, Vec<Vec<u8>>); 10] {
     [
         ("frame", frames()),
         ("record", records()),
@@ -23,6 +24,7 @@ pub fn all() -> [(&'static str, Vec<Vec<u8>>); 9] {
         ("pasted", tickets()),
         ("log", logs()),
         ("platform", objects()),
+        ("conf", configurations()),
         ("file", [recordings(), tickets()].concat()),
         ("redact", [recordings(), tickets(), logs(), objects()].concat()),
     ]

@@ -125,6 +125,11 @@ fn mutated_kubernetes_objects_break_no_rule() {
 }
 
 #[test]
+fn mutated_configurations_break_no_rule() {
+    run(&seeds::configurations(), 2_000, targets::conf);
+}
+
+#[test]
 fn mutated_logs_break_no_rule() {
     run(&seeds::logs(), 600, targets::log);
 }

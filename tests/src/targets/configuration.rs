@@ -1,0 +1,42 @@
+//! The fuzz target for server configuration, and its composed seeds.
+
+use nats_hindsight_conf::{Content, Encoding, Input, read};
+
+/// Any text, read as server configuration. What follows a form feed is a second file, which the first can include.
+/// The result does not depend on the order of the files.
+///
+/// # Panics
+/// If the reader has a defect.
+pub fn conf(bytes: &[u8]) {
+    let text = String::from_utf8_lossy(bytes);
+    let (main, part) = text.split_once('\u{c}').unwrap_or((&text, ""));
+    let load = |name: &str| {
+        let text = if name == "part.conf" { part } else { main };
+        Some(Content { text: text.to_owned(), encoding: Encoding::Plain })
+    };
+    let [one, other] = ["nats.conf", "part.conf"].map(|name| Input { name, is_candidate: true });
+    assert_eq!(read(&[one, other], &load), read(&[other, one], &load));
+}
+
+const FORMS: [&str; 6] = [
+    "server_name: $POD\nport: 4222\ninclude part.conf\n",
+    "It fails with this:\n```\nlisten: 127.0.0.1:4222\njetstream {\n  ...\n}\n```\n",
+    "$ nats-server -js -sd /data -c part.conf\n",
+    "services:\n  a:\n    image: nats:2.12\n    command: -c /n.conf\n    volumes: ['./part.conf:/n.conf']\n",
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n  nats.conf: |\n    {\"port\": 4222}\n",
+    "config:\n  jetstream:\n    enabled: true\n  merge:\n    max_payload: << 2MB >>\n",
+];
+
+const PARTS: [&str; 3] = [
+    "jetstream { store_dir: \"/d\\x61ta\", max_file: 2Gi } # store\nping_interval: '2m'\n",
+    "U = {user: a, password: $2a$11$b}\r\naccounts { A { users: [$U] } }\r\n",
+    "cluster {\n  name: c; port: 6222\n  routes = [nats://u:p@a:6222\n  ]\n}\n",
+];
+
+/// Each form of configuration, with each second file.
+pub fn configurations() -> Vec<Vec<u8>> {
+    FORMS
+        .iter()
+        .flat_map(|form| PARTS.map(|part| format!("{form}\u{c}{part}").into_bytes()))
+        .collect()
+}

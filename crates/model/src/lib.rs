@@ -51,6 +51,8 @@ pub mod version;
 mod view;
 
 pub use by_id::ById;
+#[doc(hidden)]
+pub use nats_hindsight_conf as conf;
 pub use view::{JoinCache, View};
 
 #[doc(hidden)]

@@ -6,6 +6,7 @@ use nats_hindsight_bundle::quoted::QuotedError;
 
 use super::input::Input;
 use super::{EpochIndex, Intake};
+use crate::conf::ServerConfig;
 use crate::logs::{LogFile, LogZone};
 use crate::platform::Platform;
 
@@ -18,6 +19,8 @@ pub(super) struct Attached {
     zones: Arc<[LogZone]>,
     /// The Kubernetes objects of all inputs.
     pub(super) platform: Option<Arc<Platform>>,
+    /// The configurations of all inputs.
+    pub(super) configurations: Arc<[ServerConfig]>,
 }
 
 impl Attached {
@@ -82,12 +85,26 @@ impl Intake {
         self.epochs.first().map(|epoch| &epoch.platform).or_else(of_inputs)?.as_deref()
     }
 
-    /// Puts other epochs beside its logs and Kubernetes objects.
+    /// The configuration of each server that the inputs describe.
+    #[doc(hidden)]
+    pub fn configurations(&self) -> &[ServerConfig] {
+        match self.epochs.first() {
+            Some(epoch) => &epoch.configurations,
+            None => self.inputs.first().map_or(&[], |input| &input.attached.configurations),
+        }
+    }
+
+    /// Puts other epochs beside its logs, configurations and Kubernetes objects.
     #[doc(hidden)]
     pub fn replace_epochs(&mut self, epochs: Vec<EpochIndex>) {
         self.epochs = epochs;
         for epoch in &mut self.epochs {
             epoch.platform = self.inputs.first().and_then(|input| input.attached.platform.clone());
+            epoch.configurations = self
+                .inputs
+                .first()
+                .map(|input| Arc::clone(&input.attached.configurations))
+                .unwrap_or_default();
         }
     }
 

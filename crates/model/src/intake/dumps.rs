@@ -84,13 +84,22 @@ impl Roots {
 
 /// Whether a file of a dump or a bundle is a list of a kind that is read. Such a path names no pod.
 pub(super) fn holds_objects(path: &str) -> bool {
+    is_list_of(&KINDS, path)
+}
+
+/// Whether it is a list of objects that may describe how servers are started.
+pub(super) fn holds_configuration(path: &str) -> bool {
+    is_list_of(&["configmaps", "statefulsets", "deployments", "pods", "pvcs"], path)
+}
+
+fn is_list_of(kinds: &[&str], path: &str) -> bool {
     let Some(stem) = stem(file_name(path)).filter(|stem| !stem.ends_with("-errors")) else {
         return false;
     };
     let is_in_kind = |kind: &&str| {
         above(path, 0).is_some_and(|folder| folder.ends_with(&format!("{RESOURCES}{kind}/")))
     };
-    KINDS.contains(&stem) || KINDS.iter().any(is_in_kind)
+    kinds.contains(&stem) || kinds.iter().any(is_in_kind)
 }
 
 pub(super) fn slashed(path: &str) -> String {

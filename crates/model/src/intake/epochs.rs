@@ -65,6 +65,7 @@ fn of_snapshot(assembled: snapshot::Assembled, limits: &Arc<Limits>) -> EpochInd
         origin: Origin::Snapshot(assembled.epoch),
         limits: Arc::clone(limits),
         platform: None,
+        configurations: Arc::default(),
         bounds: None,
     }
 }
@@ -82,6 +83,7 @@ fn of_archive(assembled: archive::Assembled, limits: &Arc<Limits>) -> EpochIndex
         origin: Origin::Archive(Box::new(assembled.epoch)),
         limits: Arc::clone(limits),
         platform: None,
+        configurations: Arc::default(),
         bounds: assembled.bounds.map(|both| Box::new(both.map(|one| of_archive(one, limits)))),
     }
 }

@@ -45,6 +45,8 @@ pub struct EpochIndex {
     pub(super) limits: Arc<Limits>,
     /// The Kubernetes objects beside it.
     pub(super) platform: Option<Arc<Platform>>,
+    /// The configurations of all inputs.
+    pub(super) configurations: Arc<[crate::conf::ServerConfig]>,
     pub(super) bounds: Option<Box<[Self; 2]>>,
 }
 

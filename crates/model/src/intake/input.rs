@@ -23,7 +23,7 @@ pub struct Input {
     /// `sha256:` and the digest of its bytes, or `unknown:` and the reason.
     pub digest: String,
     /// `snapshot`, `archive` (of `nats audit gather`), `bundle` (an archive of other inputs),
-    /// `replies` (saved by hand, or printed by the `nats` tool), `log`, `kubernetes`, `redaction`, `empty` or `foreign`.
+    /// `replies` (saved by hand, or printed by the `nats` tool), `log`, `kubernetes`, `configuration`, `redaction`, `empty` or `foreign`.
     pub kind: &'static str,
     /// How many bytes it has.
     pub bytes: u64,
@@ -66,7 +66,7 @@ pub enum FileState {
     PartlyRead,
     /// It looks like evidence and was not read, which rules out an all-clear.
     NotRead,
-    /// It holds nothing to judge, like a screenshot or a configuration.
+    /// It holds nothing to judge, like a screenshot.
     Ignored,
 }
 

@@ -14,6 +14,7 @@
 mod archive;
 mod attached;
 mod budget;
+mod configuration;
 mod digest;
 mod discover;
 mod dumps;
@@ -55,7 +56,7 @@ pub use error::IntakeError;
 pub use index::EpochIndex;
 pub use input::{FileState, Input, Outcome};
 #[doc(hidden)]
-pub use kinds::{ErrorFile, RedactionNote};
+pub use kinds::{ErrorFile, RedactionNote, SettingsFile};
 pub(crate) use lines::StreamCopies;
 pub use lines::{Decode, OnLine, ReadLine};
 #[doc(hidden)]
@@ -136,7 +137,10 @@ fn read_inputs(
     let limits = how.limits;
     let mut opened = open::open_inputs(discovered, how, progress).ok_or(IntakeError::Stopped)?;
     let platform = Platform::of(std::mem::take(&mut opened.objects)).map(Arc::new);
+    configuration::read(&mut opened);
+    let configurations: Arc<[_]> = std::mem::take(&mut opened.configurations).into();
     for input in &mut opened.inputs {
+        input.attached.configurations = Arc::clone(&configurations);
         input.attached.platform.clone_from(&platform);
     }
     let mut inputs = std::mem::take(&mut opened.inputs);
@@ -149,6 +153,7 @@ fn read_inputs(
     let inputs = digest::inputs(inputs);
     for epoch in &mut epochs {
         epoch.platform.clone_from(&platform);
+        epoch.configurations = Arc::clone(&configurations);
     }
     problems.order();
     Ok(Intake { inputs, epochs, problems })

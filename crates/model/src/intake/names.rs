@@ -6,7 +6,7 @@ use nats_hindsight_snapshot::format::{EXTENSION, PARTIAL};
 
 /// In the path of an input, this separates an archive from its entry, as a slash does a folder from its file.
 #[doc(hidden)]
-pub const ENTRY_SEPARATOR: &str = ", entry ";
+pub const ENTRY_SEPARATOR: &str = crate::conf::ENTRY_SEPARATOR;
 
 /// Files that systems, editors and the collector leave in folders.
 const LITTER: [&str; 8] = [

@@ -1,7 +1,7 @@
 //! Opens every input, then the files that were inside them, and collects what is found.
 
 use std::cell::Cell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -11,6 +11,7 @@ use nats_hindsight_snapshot::format::{Damage, FrameAt};
 
 use super::attached::Attached;
 use super::budget::OpenBudget;
+use super::configuration::TextFile;
 use super::digest::{InputDigest, ListedInput};
 use super::input::{Content, FileState, InputSource};
 use super::kinds::{Candidate, Found, Reading, is_large_archive};
@@ -19,6 +20,7 @@ use super::problem::Problem;
 use super::saved::{self, Piece};
 use super::snapshot::Scanned;
 use super::{Progress, archive, dumps, parallel, unpacked};
+use crate::conf::ServerConfig;
 
 /// Everything that was found in the inputs.
 #[derive(Debug, Default)]
@@ -32,6 +34,11 @@ pub(super) struct Opened {
     pub(super) lost: Vec<(u64, Problem)>,
     pub(super) archives: Vec<archive::Assembled>,
     pub(super) objects: Vec<Objects>,
+    /// By name, including those that repeat the bytes of another.
+    pub(super) texts: BTreeMap<String, TextFile>,
+    pub(super) configurations: Vec<ServerConfig>,
+    /// The configurations in each redacted copy or cut.
+    pub(super) stored_settings: Vec<Vec<ServerConfig>>,
     pub(super) problems: Vec<Problem>,
 }
 
@@ -140,12 +147,15 @@ impl Opening<'_> {
             log,
             errors,
             objects,
+            texts,
+            configurations,
             nested,
             problems,
         } = found;
         if outcome.state == FileState::Ignored && !input.explicit && is_litter(&input.name) {
             return Vec::new();
         }
+        self.found.texts.extend(texts.into_iter().map(|text| (text.source.name.clone(), text)));
         let is_new = match &digest {
             Some(InputDigest::Known(digest)) => self.digests.insert(digest.clone()),
             Some(InputDigest::Begun(_)) | None => true,
@@ -169,6 +179,9 @@ impl Opening<'_> {
             self.add_snapshot(scanned, source);
         }
         self.found.objects.extend(objects);
+        if !configurations.is_empty() {
+            self.found.stored_settings.push(configurations);
+        }
         self.found.archives.extend(epochs);
         self.pieces.extend(pieces);
         self.found.problems.extend(problems);

@@ -1,5 +1,6 @@
 //! Epochs from whole, damaged and repeated snapshots.
 
+mod configuration;
 mod inputs;
 mod noise;
 

@@ -7,6 +7,7 @@ mod log;
 mod platform;
 mod redaction;
 mod snapshot;
+mod stored_settings;
 mod text;
 
 use std::cell::OnceCell;
@@ -21,18 +22,22 @@ use nats_hindsight_snapshot::format::Limits;
 
 use super::archive::Assembled;
 use super::budget::OpenBudget;
+use super::configuration::TextFile;
 use super::digest::{InputDigest, digest};
 use super::input::{Content, FileState, InputSource, Outcome};
 use super::problem::Problem;
 use super::saved::Piece;
 use super::snapshot::Scanned;
 
+use crate::conf::ServerConfig;
 use crate::logs::{Copier, LogFile};
 
 pub(super) use archive::is_large as is_large_archive;
 pub use errors::ErrorFile;
 pub(super) use log::{Folded, Reading};
 pub use redaction::RedactionNote;
+pub use stored_settings::SettingsFile;
+pub(super) use text::CREDENTIALS;
 
 /// Bytes at the start of a file that decide which rows are tried.
 const HEAD: u64 = 512;
@@ -72,6 +77,7 @@ static KINDS: &[Kind] = &[
     kind(|it| it.starts_with(b"MSCF\0\0\0\0"), Open::Unsupported("a CAB archive", UNPACK)),
     kind(is_encrypted, Open::Unsupported("encrypted data", "decrypt it and pass the result")),
     kind(errors::begins, Open::With(errors::open)),
+    kind(stored_settings::begins, Open::With(stored_settings::open)),
     kind(redaction::begins, Open::With(redaction::open)),
     kind(encoding::is_text, Open::With(platform::open)),
     kind(log::is_text_with_holes, Open::With(log::open)),
@@ -135,6 +141,10 @@ pub(super) struct Found {
     pub(super) log: Option<Arc<LogFile>>,
     pub(super) errors: Vec<QuotedError>,
     pub(super) objects: Option<Objects>,
+    /// Texts in which configuration is looked for when all inputs are open.
+    pub(super) texts: Vec<TextFile>,
+    /// Configuration that needs no other input.
+    pub(super) configurations: Vec<ServerConfig>,
     /// Files in an archive, which are inputs themselves.
     pub(super) nested: Vec<InputSource>,
     pub(super) problems: Vec<Problem>,
@@ -189,6 +199,10 @@ impl<'a> Candidate<'a> {
             Content::Unpacked(files) => archive::open_unpacked(&self, files)?,
             Content::File(_) | Content::Held(_) => self.by_content()?,
         };
+        if found.kind == "empty" {
+            // A configuration may include an empty file.
+            found.texts.extend(TextFile::of(self.input, false));
+        }
         if found.digest.is_none() && self.digest.get().is_none() && self.is_small() {
             self.digest = digest(self.input.open()?.as_ref())?.into();
         }

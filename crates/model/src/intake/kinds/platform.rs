@@ -11,8 +11,9 @@ use nats_hindsight_snapshot::Digest;
 
 use super::{Candidate, Found, archive, log};
 use crate::intake::ENTRY_SEPARATOR;
+use crate::intake::configuration::TextFile;
 use crate::intake::digest::{InputDigest, digest};
-use crate::intake::dumps::{holds_objects, slashed};
+use crate::intake::dumps::{holds_configuration, holds_objects, slashed};
 use crate::intake::input::{Content, FileState, InputSource, Outcome};
 use crate::intake::names::is_snapshot_name;
 
@@ -131,10 +132,17 @@ pub(super) fn open_dump(dump: &Candidate<'_>, files: &[InputSource]) -> Found {
         digest: (objects.count > 0)
             .then(|| InputDigest::Known(format!("sha256:{}", digests.finish()))),
         objects: Some(objects),
+        texts: configuration_in(files),
         nested,
         problems,
         ..Found::default()
     }
+}
+
+/// The lists of a dump that may describe how servers are started.
+fn configuration_in(files: &[InputSource]) -> Vec<TextFile> {
+    let lists = files.iter().filter(|file| holds_configuration(&slashed(&file.name)));
+    lists.filter_map(|file| TextFile::of(file, true)).collect()
 }
 
 /// What a file of a dump holds of NATS: server logs, a recording, or a reply that a collector saved.

@@ -3,9 +3,12 @@
 use std::collections::BTreeMap;
 use std::io;
 
+use nats_hindsight_bundle::encoding;
 use nats_hindsight_bundle::pasted::{self, Other, Remark, RemarkKind};
 
 use super::{Candidate, Found, log, platform};
+use crate::conf;
+use crate::intake::configuration::TextFile;
 use crate::intake::input::{FileState, InputSource, Outcome};
 use crate::intake::problem::{Problem, REPORTED_TROUBLE};
 use crate::intake::saved::Piece;
@@ -15,16 +18,33 @@ const NAMES: usize = 8;
 
 const NOTHING: &str = "text without NATS replies, server logs or output of the `nats` tool";
 
+pub(in crate::intake) const CREDENTIALS: &str = "credentials or a private key";
+
 const ASK: &str = "ask for the output of `nats audit gather`, or of `curl` on `/varz` and \
                    `/jsz?consumers=true&config=true` of each server";
 
 pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
     let bytes = file.input.read_up_to(file.limits.max_entry_length)?;
-    let Some((objects, rest)) = platform::in_text(file, &bytes)? else {
-        return Ok(Some(of_nats(file, &bytes)));
+    let is_candidate = bytes.len() <= conf::MAX_TEXT_BYTES
+        && conf::may_hold_configuration(&encoding::decode(&bytes).text);
+    let read = if is_candidate { around_configuration } else { of_nats };
+    let mut found = match platform::in_text(file, &bytes)? {
+        Some((objects, rest)) => {
+            let rest = read(file, rest.as_bytes());
+            if rest.outcome.state == FileState::Ignored { objects } else { both(objects, rest) }
+        }
+        None => read(file, &bytes),
     };
-    let rest = of_nats(file, rest.as_bytes());
-    Ok(Some(if rest.outcome.state == FileState::Ignored { objects } else { both(objects, rest) }))
+    if is_candidate || (found.pieces.is_empty() && found.log.is_none()) {
+        found.texts.extend(TextFile::of(file.input, is_candidate));
+    }
+    Ok(Some(found))
+}
+
+/// Reads a text without its lines of configuration, which may hold passwords.
+fn around_configuration(file: &Candidate<'_>, bytes: &[u8]) -> Found {
+    let rest = conf::without_configuration(&file.input.name, &encoding::decode(bytes).text);
+    of_nats(file, rest.as_ref().map_or(bytes, String::as_bytes))
 }
 
 fn of_nats(file: &Candidate<'_>, bytes: &[u8]) -> Found {
@@ -132,14 +152,12 @@ fn outcome_of(other: Other) -> Outcome {
         ),
         Other::Configuration => (
             FileState::Ignored,
-            "a configuration of nats-server, which is never quoted because it may hold passwords",
-            "`/varz` shows the settings in effect",
+            "settings that resemble a configuration of nats-server, in a form that is not read",
+            "ask for the file that the server reads, or for `/varz`",
         ),
-        Other::Credentials => (
-            FileState::Ignored,
-            "credentials or a private key",
-            "remove the file from the ticket and replace the key",
-        ),
+        Other::Credentials => {
+            (FileState::Ignored, CREDENTIALS, "remove the file from the ticket and replace the key")
+        }
         Other::OwnOutput => (FileState::Ignored, "a report or configuration of Hindsight", ""),
         Other::Json => (FileState::Ignored, "JSON in which no reply of NATS was found", ""),
     };

@@ -8,6 +8,7 @@ use nats_hindsight_model::intake::{Intake, IntakeError, Source, open};
 use nats_hindsight_snapshot::format::Limits;
 
 use crate::engine::{self, EngineError, Extent, Options, Outcome, Progress, Request};
+use crate::releases::Release;
 use crate::report::Report;
 
 /// All evidence of one case: recordings, archives, saved replies, output of the `nats` tool, server logs and
@@ -99,6 +100,13 @@ impl<'a> Analysis<'a> {
     #[doc(hidden)]
     pub fn with_changes(mut self) -> Self {
         self.request.lists_changes = true;
+        self
+    }
+
+    /// Also checks a move to this release of nats-server, if there is one.
+    #[doc(hidden)]
+    pub fn with_target_release(mut self, target: Option<Release>) -> Self {
+        self.request.target = target.map(|Release(major, minor, patch)| (major, minor, patch));
         self
     }
 

@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_analyzer::check::Check;
 use nats_hindsight_analyzer::engine::{self, Options, VerdictRow};
-use nats_hindsight_analyzer::registry;
+use nats_hindsight_analyzer::releases::Release;
 use nats_hindsight_analyzer::report::{
     BlindSpot, Change, Finding, Problem, Report, Subject, Unknown,
 };
 use nats_hindsight_analyzer::settings::{Setting, Settings};
+use nats_hindsight_analyzer::{Analysis, registry};
 use nats_hindsight_model::intake::Intake;
 use serde_json::Value;
 
@@ -96,11 +97,19 @@ pub fn judge_by_all(recording: &Recording) -> Judged {
 /// # Panics
 /// If the engine cannot start its threads.
 pub fn judge_opened(intake: &Intake, options: Options) -> Judged {
+    judge_move(intake, options, None)
+}
+
+/// The same with a target release.
+pub(crate) fn judge_move(intake: &Intake, options: Options, target: Option<Release>) -> Judged {
     // Recordings here are small, and tests already run in parallel.
-    let options = Options { threads: Some(1), ..options };
+    let options = Options { threads: Some(1), keep_verdicts: true, ..options };
     let checks = options.checks.clone();
-    match engine::verdicts(intake, options) {
-        Ok((report, log)) => Judged { report, log, checks },
+    match Analysis::from(options).with_target_release(target).outcome(intake) {
+        Ok(engine::Outcome { report, verdicts: mut log, .. }) => {
+            log.sort();
+            Judged { report, log, checks }
+        }
         Err(error) => panic!("{error}"),
     }
 }

@@ -4,7 +4,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Args, ValueEnum};
-use nats_hindsight_analyzer::engine;
+use nats_hindsight_analyzer::Analysis;
+use nats_hindsight_analyzer::report::Severity;
 use nats_hindsight_render::{html, markdown, text};
 use nats_hindsight_settings::Loader;
 
@@ -13,17 +14,19 @@ use crate::output::{Color, columns, print, print_plain};
 use crate::progress::Progress;
 use crate::selection::{self, Selection};
 use crate::sources::{self, SourceArgs};
+use crate::target_release::TargetRelease;
 
 const EXAMPLES: &str = "\
 Examples:
   hindsight advise recordings
   hindsight advise audit-archive.zip --format markdown
+  hindsight advise recordings nats.conf --target-release latest
   hindsight advise recordings --set OPT_IDLE_002.idle_after=7d --format html > advice.html
 
 Exit codes:
   0  the advice was printed, or there is none
   2  invalid options, or a time range without an epoch
-  3  no epoch can be read";
+  3  no epoch or server configuration can be read";
 
 #[derive(Debug, Args)]
 #[command(after_help = EXAMPLES)]
@@ -41,6 +44,8 @@ pub(crate) struct AdviseArgs {
     /// Read thresholds, severities and exceptions from this file.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
+    #[command(flatten)]
+    target: TargetRelease,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -61,15 +66,24 @@ pub(crate) fn run(
     color: Color,
 ) -> Result<ExitCode, CliError> {
     let mut options = loader.options(args.config.as_deref(), &args.set)?;
+    let target = args.target.resolve(&options)?;
+    if target.is_some() {
+        // Only info is listed as advice, and what blocks the move must not be left out.
+        for check in options.checks.iter().filter(|it| it.code.starts_with("UPGRADE_")) {
+            options.settings.severities.insert(check.code.to_owned(), Severity::Info);
+        }
+    }
     let intake = sources::open(&args.sources, loader.rules().messages())?;
-    if intake.epochs.is_empty() {
+    let shows_move = target.is_some() && (intake.has_logs() || intake.platform().is_some());
+    if intake.epochs.is_empty() && intake.configurations().is_empty() && !shows_move {
         print_message("error", sources::without_epochs(&intake));
         return Ok(ExitCode::from(3));
     }
     args.selection.restrict(None, &intake, &mut options)?;
     let progress = Progress::count("judging");
     let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
-    let mut report = engine::analyze(&intake, &options, &show)?;
+    let analysis = Analysis::from(options).with_target_release(target).with_progress(&show);
+    let mut report = analysis.outcome(&intake)?.report;
     drop(progress);
     if let Some(name) = &args.selection.system {
         if !report.worst_first.contains(name) {

@@ -30,6 +30,7 @@ mod results;
 mod selection;
 mod show;
 mod sources;
+mod target_release;
 mod test;
 mod timeline;
 mod watch;

@@ -92,5 +92,8 @@ pub(crate) fn limits(system: &SystemReport) -> Vec<Sentence> {
     let short = checks(&short, "would need a longer recording");
     let blind = checks(&blind, "lacked data, which `hindsight analyze --full` lists");
     let all = [system.headline.caveat.clone(), worse.into(), short.into(), blind.into()];
-    all.into_iter().filter(|says| !says.is_empty()).collect()
+    let upgrade = system.diagnosis.upgrade.iter();
+    let answer =
+        upgrade.flat_map(|it| [it.says.clone()].into_iter().chain(it.gaps.iter().map(whole)));
+    answer.chain(all).filter(|says| !says.is_empty()).collect()
 }

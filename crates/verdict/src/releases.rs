@@ -1,6 +1,7 @@
 //! What is known about the releases of nats-server: support, security advisories, defects and downgrades.
 //! `releases.toml` has the built-in data, and explains its format.
 
+mod settings;
 mod signature;
 
 use std::fmt;
@@ -10,6 +11,8 @@ use jiff::civil::Date;
 use nats_hindsight_model::version;
 use serde::Deserialize;
 
+#[doc(hidden)]
+pub use settings::{Behaviour, SettingRule};
 #[doc(hidden)]
 pub use signature::Signature;
 
@@ -78,6 +81,10 @@ pub struct Releases {
     pub defects: Vec<Defect>,
     #[serde(default, rename = "signature")]
     signatures: Vec<Signature>,
+    #[serde(default, rename = "setting")]
+    settings: Vec<SettingRule>,
+    #[serde(default, rename = "api_level")]
+    api_levels: Vec<settings::ApiLevel>,
 }
 
 /// The releases with one minor number.
@@ -232,7 +239,14 @@ impl Releases {
             return Err(format!("advisory {} needs `fixed` or `fixed_in_go`", one.note));
         }
         data.signatures.iter().try_for_each(Signature::validate)?;
-        match [data.lines.len(), data.advisories.len(), data.defects.len(), data.signatures.len()] {
+        match [
+            data.lines.len(),
+            data.advisories.len(),
+            data.defects.len(),
+            data.signatures.len(),
+            data.settings.iter().map(|it| it.names.len().max(1)).sum(),
+            data.api_levels.len(),
+        ] {
             [0, ..] => Err("it needs at least one `[[line]]`".to_owned()),
             counts if counts.iter().any(|count| *count > MAX_ENTRIES) => {
                 Err(format!("a list has more than {MAX_ENTRIES} entries"))

@@ -147,7 +147,7 @@ fn applies<'a>(
     (is_met || !is_whole).then_some(Applying { is_shown, release, advisory })
 }
 
-fn is_exposed(need: Exposure, row: &Row<'_, Server>) -> bool {
+pub(crate) fn is_exposed(need: Exposure, row: &Row<'_, Server>) -> bool {
     let is_open = |port| row.get(port).is_ok_and(|port: i64| port != 0);
     match need {
         Exposure::Websocket => is_open(server::WEBSOCKET_PORT),

@@ -108,7 +108,7 @@ impl ClusterCheck for ReleaseKnownDefect {
     }
 }
 
-fn with_repair(claim: Claim, defect: &Defect) -> Claim {
+pub(crate) fn with_repair(claim: Claim, defect: &Defect) -> Claim {
     if !STALE_INDEX.contains(&defect.source.as_str()) {
         return claim;
     }
@@ -118,7 +118,7 @@ fn with_repair(claim: Claim, defect: &Defect) -> Claim {
     )
 }
 
-fn is_concerned(usage: Usage, row: &Row<'_, Stream>) -> bool {
+pub(crate) fn is_concerned(usage: Usage, row: &Row<'_, Stream>) -> bool {
     let is = |column, value: &str| row.text(column).is_some_and(|text| text == value);
     let is_replicated = row.get(stream::REPLICAS).is_ok_and(|replicas| replicas > 1);
     let mut filters = row.below::<Consumer>().filter_map(|one| one.get(consumer::FILTERS).ok());

@@ -117,7 +117,7 @@ impl RowCheck for Downgrade {
 }
 
 /// The first release that takes a stream offline instead of ignoring the settings that it does not know.
-const REFUSING: Release = Release(2, 11, 9);
+pub(crate) const REFUSING: Release = Release(2, 11, 9);
 
 /// The finding that a server runs streams of a later release without their settings.
 fn misread(seen: &Seen<'_, Server>, release: Release, at: &Judging<'_>) -> Option<Bad> {

@@ -38,6 +38,7 @@ use crate::quick::Needed;
 use crate::redact::secrets;
 use crate::selection::{self, Selection};
 use crate::sources::{self, SourceArgs};
+use crate::target_release::TargetRelease;
 use crate::{interrupt, results};
 use format::{Format, report_target};
 use outcome::Outcome;
@@ -49,6 +50,7 @@ Examples:
   hindsight analyze recordings --open
   hindsight analyze a1.log a2.log.gz --log-zone Europe/Berlin
   hindsight analyze recordings --finding 035f
+  hindsight analyze recordings nats.conf --target-release 2.14
   hindsight analyze recordings --from 2026-11-21T02:00:00Z --check SERVICE_002
   hindsight analyze recordings --from 12:20 --to 12:22:29
   hindsight analyze recordings --from 30m --finding HINT_001
@@ -93,6 +95,8 @@ pub(crate) struct AnalyzeArgs {
     /// Read thresholds, severities and exceptions from this file.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
+    #[command(flatten)]
+    target: TargetRelease,
 
     /// Show one finding in full (the start of its id is enough), or all findings of a check.
     #[arg(long, value_name = "ID|CODE|SLUG", conflicts_with = "full")]
@@ -293,6 +297,7 @@ fn options(
 ) -> Result<Options, CliError> {
     let mut options = loader.options(args.config.as_deref(), &args.set)?;
     inputs.add(loader.files());
+    args.target.resolve(&options)?;
     select::apply(loader.rules(), &args.check, &args.skip, &mut options.settings)?;
     if let Some(path) = &args.baseline {
         options.settings.exceptions.baseline = baseline::known(
@@ -314,7 +319,9 @@ fn judge(
 ) -> Result<engine::Outcome, CliError> {
     let progress = Progress::count("judging");
     let show = |done: usize, total: usize| progress.show(done as u64, total as u64);
-    let mut analysis = Analysis::from(options.clone()).with_progress(&show);
+    let mut analysis = Analysis::from(options.clone())
+        .with_target_release(args.target.resolve(options)?)
+        .with_progress(&show);
     if args.writes(&[Format::Html, Format::Json]) {
         analysis = analysis.with_figures();
     }

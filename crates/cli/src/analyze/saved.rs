@@ -42,6 +42,7 @@ fn judging_option(args: &AnalyzeArgs) -> Option<&'static str> {
         ("--skip", !args.skip.is_empty()),
         ("--set", !args.set.is_empty()),
         ("--config", args.config.is_some()),
+        ("--target-release", args.target.is_given()),
         ("--baseline", args.baseline.is_some()),
     ];
     options.into_iter().find_map(|(option, is_given)| is_given.then_some(option))

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Invocation, Sentence, Subject, saved};
+use super::{Invocation, Readiness, Sentence, Subject, saved};
 use crate::internal::Trouble;
 
 /// The causes of the findings of a system. An id is that of a finding or of a trigger.
@@ -20,6 +20,9 @@ pub struct Diagnosis {
     pub precedents: Vec<Precedent>,
     /// Ids of the warnings and critical findings that were there all along and did not get worse.
     pub background: Vec<String>,
+    /// Whether the system can move to the release of `--target-release`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub upgrade: Option<Readiness>,
 }
 
 /// A finding or a trigger as a cause.

@@ -10,6 +10,7 @@ pub mod figures;
 pub mod frames;
 pub mod lattice;
 pub mod made_up;
+pub mod misconfigured;
 pub mod outputs;
 pub mod parity;
 pub mod recording;

@@ -23,6 +23,23 @@ pub fn is_id(word: &str) -> bool {
     word.len() >= 8 && (is_random || is_numbered || has(u8::is_ascii_hexdigit) == word.len())
 }
 
+/// Where a server on Linux keeps its streams without a `store_dir`.
+#[doc(hidden)]
+pub const DEFAULT_STORE: &str = "/tmp/nats/jetstream";
+
+/// Whether a `store_dir` in VARZ is one that a server chooses by itself on Linux, macOS or Windows.
+#[doc(hidden)]
+pub fn is_default_store(path: &str) -> bool {
+    let Some(parent) = path.strip_suffix("jetstream") else { return false };
+    let parent = parent.replace('\\', "/");
+    let parent = parent.strip_suffix("nats/").unwrap_or(&parent);
+    parent == "/tmp/"
+        || (parent.starts_with("/var/folders/") && parent.ends_with("/T/"))
+        || ["/appdata/local/temp/", "/windows/temp/", "/windows/systemtemp/"]
+            .iter()
+            .any(|it| parent.to_ascii_lowercase().ends_with(it))
+}
+
 #[cfg(test)]
 mod tests {
     #[test]

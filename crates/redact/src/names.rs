@@ -4,7 +4,7 @@
 //! filter its subjects, and `worker-1` and `worker-2` are still one family.
 
 use jiff::Timestamp;
-use nats_hindsight_model::names::{UNKNOWN_PEER, is_id};
+use nats_hindsight_model::names::{DEFAULT_STORE, UNKNOWN_PEER, is_default_store, is_id};
 use nats_hindsight_model::rows::Holds;
 use nats_hindsight_snapshot::wire::COLLECTOR_NAME;
 
@@ -14,7 +14,7 @@ use crate::words::{PREFIXES, PROTOCOL, RESERVED};
 /// Without `a` to `f`, so that no pseudonym passes for a hexadecimal id.
 pub(crate) const LETTERS: &[u8] = b"ghijkmnopqrstuvwxyz";
 const BASE32: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
-const HEX: &[u8] = b"0123456789abcdef";
+pub(crate) const HEX: &[u8] = b"0123456789abcdef";
 
 /// Most digits of a number that may be an ordinal. Longer ones may identify somebody.
 const ORDINAL: usize = 3;
@@ -43,6 +43,10 @@ impl Redactor {
     pub(crate) fn replace_name(&self, text: &str) -> String {
         if text == COLLECTOR_NAME {
             return text.to_owned();
+        }
+        // A check looks for the default directory, which contains the name of a user on some systems.
+        if is_default_store(text) {
+            return DEFAULT_STORE.to_owned();
         }
         if let Some(stand_in) = self.stand_in(text) {
             return stand_in;

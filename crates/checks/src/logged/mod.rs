@@ -8,7 +8,7 @@
 //! | `quorum`, `meta` | Raft groups without a leader |
 //! | `links` | routes, gateways and leaf nodes |
 //! | `clients`, `stalls` | slow consumers, rejected clients, and handling that takes seconds |
-//! | `health`, `storage` | JetStream on one server: failed health checks, full and damaged stores |
+//! | `health`, `storage`, `temporary_store` | JetStream on one server: failed health checks, and full, damaged or temporary stores |
 //! | `messages` | all other warnings and errors, by the catalogue of messages |
 //!
 //! `ends` and `peers` find out how a process ended and who is behind an address, and `kit` has what all rules share.
@@ -33,4 +33,5 @@ pub(crate) mod stacks;
 pub(crate) mod stalls;
 pub(crate) mod startup;
 pub(crate) mod storage;
+pub(crate) mod temporary_store;
 pub(crate) mod versions;

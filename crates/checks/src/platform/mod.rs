@@ -12,6 +12,7 @@
 
 mod cause;
 mod causes;
+mod declared_memory;
 mod ends;
 mod explanation;
 mod kubectl;

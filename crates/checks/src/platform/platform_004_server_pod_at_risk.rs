@@ -25,7 +25,10 @@ pub(super) static CHECK: Check = Check {
     required: &[],
     enriching: &[],
     thresholds: &[],
-    scan: Scan::only_platform(judge).finds(Trouble::PodAtRisk).role(Role::Advice),
+    scan: Scan::only_platform(judge)
+        .and_configuration(super::declared_memory::judge)
+        .finds(Trouble::PodAtRisk)
+        .role(Role::Advice),
     page: include_str!("platform_004_server_pod_at_risk.md"),
 };
 
@@ -57,7 +60,7 @@ fn judge(workload: &Workload, _: &Beside<'_>) -> Option<Vec<Observed>> {
     )
 }
 
-const RESTART: &str = "; the restart empties R1 memory streams";
+pub(super) const RESTART: &str = "; the restart empties R1 memory streams";
 
 /// What is wrong with a process under a limit, and what to do.
 type Rule = fn(&Process, u64) -> Option<(String, &'static str)>;

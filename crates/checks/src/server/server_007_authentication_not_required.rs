@@ -1,5 +1,6 @@
 //! `SERVER_007`: a server does not require authentication.
 
+mod configured;
 mod logins;
 
 use jiff::Timestamp;
@@ -21,7 +22,9 @@ pub(super) static CHECK: Check = Check {
     title: "a server does not require authentication",
     severity: Severity::Critical,
     category: "Health",
-    scan: scan::<AuthenticationNotRequired>().finds(Trouble::Security),
+    scan: scan::<AuthenticationNotRequired>()
+        .and_configuration(configured::judge)
+        .finds(Trouble::Security),
     page: include_str!("server_007_authentication_not_required.md"),
     ..ON_SERVERS
 };

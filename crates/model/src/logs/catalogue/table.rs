@@ -47,7 +47,7 @@ catalogue! {
     Listening "listening" Always Single ["HINT_001"] "A port is open. Peers are recognised by these addresses." {
         server("Listening for {class} connections on {address}"),
     }
-    JsLimits "js_limits" Always Single ["CHANGE_002"] "The limits and the domain of JetStream." {
+    JsLimits "js_limits" Always Single ["CHANGE_002" "CONF_003"] "The limits and the domain of JetStream." {
         server("Max Memory:{name}").class("memory"),
         server("Max Storage:{name}").class("storage"),
         server("Domain:{name}").class("domain"),
@@ -115,11 +115,11 @@ catalogue! {
         server("Rotated log, backup saved as").class("size"),
         server("File log re-open"),
     }
-    Advice "advice" Always MINUTE [] "A remark on the configuration." {
+    Advice "advice" Always MINUTE ["CONF_003"] "A remark on the configuration." {
         server("Cluster name was dynamically generated").class("cluster name"),
         server("Plaintext passwords detected"),
         server("Maximum payloads over"),
-        server("Temporary storage directory used"),
+        server("Temporary storage directory used").class("temporary store"),
         server("Trusted Operators should utilize a System Account"),
         server("Healthcheck: js-enabled deprecated"),
         server("TLS certificate chain and hostname of solicited {_} will not be verified"),

@@ -156,6 +156,9 @@ impl Fragment {
             (Some(Kind::Listening), "route") => {
                 (&mut banner.routes, Some(cut(values.address).into()))
             }
+            (Some(Kind::Advice), "temporary store") => return true,
+            // Only the lack of file storage is of interest.
+            (Some(Kind::JsLimits), "storage") => return values.name.trim() == "0 B",
             (Some(Kind::Advice), "cluster name") => {
                 banner.has_random_cluster = true;
                 return false;

@@ -124,6 +124,14 @@ columns! { Server:
     JS_META_PENDING: u64 = "jetstream.meta.pending", reported [(2, 10, 21)];
     /// HA assets: Raft groups with a peer on this server, including the meta group.
     HA_ASSETS: u64 = "jetstream.stats.ha_assets", reported [(2, 7, 3)];
+    /// Directory of the JetStream store.
+    JS_STORE_DIR: SmolStr = "jetstream.config.store_dir";
+    /// `sync_interval` of JetStream in nanoseconds.
+    JS_SYNC_INTERVAL: i64 = "jetstream.config.sync_interval" in Nanoseconds, reported [(2, 10, 0)];
+    /// `ping_interval` in nanoseconds.
+    PING_INTERVAL: i64 = "ping_interval" in Nanoseconds;
+    /// `write_deadline` in nanoseconds.
+    WRITE_DEADLINE: i64 = "write_deadline" in Nanoseconds;
     /// Maximum number of HA assets; 0 for no limit.
     MAX_HA_ASSETS: u64 = "jetstream.limits.max_ha_assets" or Zero is Setting, reported [(2, 11, 0)];
     /// When the TLS certificate for clients expires.

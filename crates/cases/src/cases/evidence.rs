@@ -1,9 +1,9 @@
-//! Server logs and Kubernetes objects in a case.
+//! Server logs, configuration files and Kubernetes objects in a case.
 
 use std::collections::BTreeSet;
 
 use nats_hindsight_analyzer::report::{Subject, SystemReport};
-use nats_hindsight_model::intake::{EpochIndex, Intake, Source};
+use nats_hindsight_model::intake::{EpochIndex, FileState, Intake, Source};
 use nats_hindsight_model::logs::LogZone;
 use serde::Deserialize;
 
@@ -50,8 +50,11 @@ pub(super) fn open(all: &[Evidence], zones: &[String], recording: &Recording) ->
         // A quiet case would pass on evidence that is not read.
         let alone = recording::open(source);
         assert!(
-            alone.has_logs() || alone.platform().is_some() || !alone.quoted_errors().is_empty(),
-            "evidence {number} has neither a server log nor Kubernetes objects; `hindsight inspect` says what a file is"
+            alone.has_logs()
+                || alone.platform().is_some()
+                || !alone.quoted_errors().is_empty()
+                || is_configuration(&alone, &intake),
+            "evidence {number} has neither a server log, a server configuration nor Kubernetes objects; `hindsight inspect` says what a file is"
         );
     }
     intake.replace_epochs(recording.open().epochs);
@@ -60,15 +63,47 @@ pub(super) fn open(all: &[Evidence], zones: &[String], recording: &Recording) ->
     intake
 }
 
+/// An included file may be recognized only beside the file that includes it.
+fn is_configuration(alone: &Intake, all: &Intake) -> bool {
+    let mut read = all.inputs.iter().filter(|it| it.outcome.state == FileState::Read);
+    let is_included = alone.epochs.is_empty()
+        && read.any(|it| alone.inputs.iter().any(|own| own.path == it.path));
+    !alone.configurations().is_empty() || (is_included && !all.configurations().is_empty())
+}
+
+/// The servers and clusters that configuration files describe.
+pub(super) fn configured(intake: &Intake) -> BTreeSet<String> {
+    let mut all = BTreeSet::new();
+    for config in intake.configurations() {
+        let cluster =
+            config.settings.get("cluster.name").and_then(|it| it.text()).unwrap_or(&config.label);
+        all.insert(subject_name(&Subject::Server {
+            cluster: cluster.clone(),
+            server: config.label.clone(),
+        }));
+        all.insert(subject_name(&Subject::Cluster { cluster: cluster.clone() }));
+    }
+    all
+}
+
 /// The one verdict of a case with evidence, since logs and objects are not judged epoch by epoch.
-pub(super) fn verdict(judged: &Judged, code: &str, subject: &str) -> String {
+pub(super) fn verdict(
+    judged: &Judged,
+    code: &str,
+    subject: &str,
+    configured: &BTreeSet<String>,
+) -> String {
     if !judged.findings(code, subject).is_empty() {
         return "finding".to_owned();
     }
     if let Some(last) = judged.verdicts(code, subject).into_iter().rfind(|word| word != "-") {
         return last;
     }
-    let systems = judged.report.systems.iter().filter(|it| subjects(judged, it).contains(subject));
+    let systems = judged
+        .report
+        .systems
+        .iter()
+        .filter(|it| configured.contains(subject) || subjects(judged, it).contains(subject));
     let word = match systems.flat_map(|system| &system.checks).find(|totals| totals.code == code) {
         Some(totals) if totals.unknown > 0 => "unknown",
         Some(totals) if totals.ok > 0 => "ok",
@@ -84,6 +119,15 @@ pub(super) fn subjects(judged: &Judged, system: &SystemReport) -> BTreeSet<Strin
         let cluster = log.cluster.as_ref().unwrap_or(&log.server);
         all.push(Subject::Server { cluster: cluster.into(), server: log.server.as_str().into() });
         all.push(Subject::Cluster { cluster: cluster.into() });
+    }
+    if judged.checks.iter().any(|check| check.config_rule().is_some()) {
+        for it in &system.servers {
+            all.push(Subject::Server {
+                cluster: it.cluster.as_str().into(),
+                server: it.server.as_str().into(),
+            });
+            all.push(Subject::Cluster { cluster: it.cluster.as_str().into() });
+        }
     }
     let pods = system.platform.iter().flat_map(|platform| &platform.pods);
     all.extend(pods.map(|pod| Subject::Workload { workload: pod.workload.as_str().into() }));

@@ -66,6 +66,7 @@ impl Expected {
         subject: &str,
         verdicts: &[String],
         judged: &Judged,
+        configured: &BTreeSet<String>,
     ) -> Vec<Wrong> {
         let epochs = verdicts.iter().enumerate().filter(|(_, word)| word.starts_with("unknown"));
         let hidden: BTreeSet<String> =
@@ -90,7 +91,7 @@ impl Expected {
         }
         let mut wrong: Vec<Wrong> = wrong.into_iter().flatten().collect();
         if let Some(first) = wrong.first_mut().filter(|_| verdicts.iter().all(|word| word == "-")) {
-            first.text = format!("{}\n{}", first.text, subjects_instead(judged));
+            first.text = format!("{}\n{}", first.text, subjects_instead(judged, configured));
         }
         wrong
     }
@@ -124,10 +125,13 @@ impl Expected {
 }
 
 /// For a subject that the check never judged, which is usually misspelt.
-fn subjects_instead(judged: &Judged) -> String {
+fn subjects_instead(judged: &Judged, configured: &BTreeSet<String>) -> String {
     let mut all: BTreeSet<String> =
         judged.log.iter().map(|row| subject_name(&row.subject)).collect();
     all.extend(judged.report.systems.iter().flat_map(|system| evidence::subjects(judged, system)));
+    if judged.report.systems.iter().any(|system| !system.checks.is_empty()) {
+        all.extend(configured.iter().cloned());
+    }
     if all.is_empty() {
         return "the check judged nothing in this recording".to_owned();
     }

@@ -23,6 +23,7 @@ use nats_hindsight_analyzer::check::Check;
 use nats_hindsight_analyzer::engine::Options;
 use nats_hindsight_analyzer::inventory::Inventory;
 use nats_hindsight_analyzer::registry;
+use nats_hindsight_analyzer::releases::Release;
 use nats_hindsight_analyzer::settings::Settings;
 use nats_hindsight_model::intake::{Intake, Source};
 use nats_hindsight_settings::file::TomlFile;
@@ -36,7 +37,7 @@ pub use self::expected::Wrong;
 pub use self::find::find_noting;
 pub use self::find::{find, find_with};
 use crate::recording::{Epoch, Recording, fixtures};
-use crate::verdicts::{Judged, judge_opened, settings};
+use crate::verdicts::{Judged, judge_move, settings};
 
 /// The kinds every check should have cases of.
 pub const KINDS: [&str; 3] = ["fires", "quiet", "unknown"];
@@ -63,12 +64,14 @@ struct Script {
     about: String,
     /// A recording: its path from the case, or its name in [`fixtures`].
     fixture: Option<String>,
-    /// Server logs and Kubernetes objects.
+    /// Server logs, configuration files and Kubernetes objects.
     #[serde(default)]
     evidence: Vec<Evidence>,
     /// The values of `--log-zone`.
     #[serde(default)]
     log_zones: Vec<String>,
+    /// The value of `--target-release`, with its patch number.
+    target_release: Option<Release>,
     /// Use only this epoch of it.
     epoch: Option<usize>,
     /// Make this number of epochs from the first one.
@@ -138,16 +141,24 @@ impl Case {
         } else if !script.about.ends_with('.') {
             wrong.push(Wrong::new("`about` is not a sentence".to_owned()));
         }
-        let judged = judge_opened(&script.open(), script.options(check));
+        let intake = script.open();
+        let configured = evidence::configured(&intake);
+        let judged = judge_move(&intake, script.options(check), script.target_release);
         let (mut said, mut wanted) = (Vec::new(), Vec::new());
         for expected in &script.expected {
             let subject = script.subject(&expected.subject);
-            let verdicts = if script.evidence.is_empty() {
+            let verdicts = if script.evidence.is_empty() && script.target_release.is_none() {
                 judged.verdicts(&self.code, &subject)
             } else {
-                vec![evidence::verdict(&judged, &self.code, &subject)]
+                vec![evidence::verdict(&judged, &self.code, &subject, &configured)]
             };
-            wrong.extend(expected.mismatches(&self.code, &subject, &verdicts, &judged));
+            wrong.extend(expected.mismatches(
+                &self.code,
+                &subject,
+                &verdicts,
+                &judged,
+                &configured,
+            ));
             said.extend(verdicts);
             wanted.extend(expected.verdicts());
         }

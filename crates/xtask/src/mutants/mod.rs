@@ -41,7 +41,7 @@ pub(crate) struct Mutants {
 /// The verdicts of a check that are replaced together: `ok` by another verdict, all others by `ok`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Mutant {
-    /// `epochs`, `logs`, `pods` or `texts`.
+    /// `epochs`, `logs`, `pods`, `texts` or `configuration`.
     source: &'static str,
     verdict: &'static str,
     /// The kind of a finding, if the check has several.
@@ -159,6 +159,7 @@ mod tests {
             sources.extend(check.log_rule().map(|_| "logs"));
             sources.extend(check.platform_rule().map(|_| "pods"));
             sources.extend(check.error_rule().map(|_| "texts"));
+            sources.extend(check.config_rule().map(|_| "configuration"));
             let wrapped = WrappedCheck::new(check);
             for case in cases.iter().filter(|case| case.code == check.code && case.kind == "fires")
             {

@@ -9,6 +9,7 @@ use nats_hindsight_model::intake::TextErrors;
 use nats_hindsight_model::logs::Scene;
 use nats_hindsight_model::platform::Workload;
 use nats_hindsight_verdict::check::{Check, Scan};
+use nats_hindsight_verdict::configured::{ConfigVerdict, Setup};
 use nats_hindsight_verdict::platform::{Beside, Observed};
 use nats_hindsight_verdict::quoted::{self, ErrorFinding, OtherFinding};
 use nats_hindsight_verdict::verdict::{Closing, Hearing, Judging, Verdict};
@@ -50,6 +51,9 @@ impl WrappedCheck {
                 }
                 if let Some(rule) = &mut follow.errors {
                     *rule = judge_errors;
+                }
+                if let Some(rule) = &mut follow.configuration {
+                    *rule = judge_configuration;
                 }
                 Scan::Follow(follow)
             }
@@ -166,4 +170,21 @@ fn judge_pods(workload: &Workload, beside: &Beside<'_>) -> Option<Vec<Observed>>
     }
     findings.retain(|finding| !replaces(check, "pods", "finding", Some(finding.kind)));
     Some(findings)
+}
+
+fn judge_configuration(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
+    let check = setup.settings.check();
+    let Some(rule) = original(check).config_rule() else { return Vec::new() };
+    let is_replaced = |verdict, kind| replaces(check, "configuration", verdict, kind);
+    let mutate = |verdict| match verdict {
+        ConfigVerdict::Ok(subject) if is_replaced("ok", None) => ConfigVerdict::Unknown(subject),
+        ConfigVerdict::Unknown(subject) if is_replaced("unknown", None) => {
+            ConfigVerdict::Ok(subject)
+        }
+        ConfigVerdict::Finding(found) if is_replaced("finding", Some(found.kind)) => {
+            ConfigVerdict::Ok(found.subject)
+        }
+        other => other,
+    };
+    rule(setup).into_iter().map(mutate).collect()
 }

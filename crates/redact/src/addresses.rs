@@ -7,7 +7,8 @@ use nats_hindsight_model::rows::Holds;
 use crate::names::is_number;
 use crate::redactor::Redactor;
 
-const SCHEMES: [&str; 8] = ["nats", "tls", "ws", "wss", "http", "https", "nats-route", "nats-leaf"];
+pub(crate) const SCHEMES: [&str; 8] =
+    ["nats", "tls", "ws", "wss", "http", "https", "nats-route", "nats-leaf"];
 
 /// The networks that are not public, each with the length of its prefix.
 const CLASSES: [([u8; 2], u32); 8] = [

@@ -1,5 +1,6 @@
 //! Writes the redacted copy of everything that some sources hold.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
@@ -7,9 +8,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use nats_hindsight_files::NewFolder;
+use nats_hindsight_model::conf::DigestSource;
 use nats_hindsight_model::intake::{
     self, ErrorFile, FileState, Input, Intake, IntakeError, Progress, REPORTED_TROUBLE,
-    RedactionNote, Source,
+    RedactionNote, SettingsFile, Source,
 };
 use nats_hindsight_snapshot::format::Limits;
 use rayon::prelude::*;
@@ -184,11 +186,12 @@ fn write(
     let logs = Logs::new(&naming)?;
     let intake = intake::open_copying(sources, limits, Some(&logs), &|_, _| progress(0, 0))?;
     let (paths, numbers): (Vec<&str>, Vec<usize>) = intake.copied_logs().into_iter().unzip();
-    let (left_out, mut note) = left_out(redactor, &intake);
+    let (mut left_out, mut note) = left_out(redactor, &intake);
     if intake.epochs.is_empty()
         && paths.is_empty()
         && intake.platform().is_none()
         && intake.quoted_errors().is_empty()
+        && intake.configurations().is_empty()
         && note.troubles.is_empty()
     {
         return Err(CopyError::Nothing);
@@ -203,6 +206,8 @@ fn write(
         objects.flush()?;
     }
     quoted_errors(redactor, &intake, &mut draft)?;
+    configurations(redactor, &intake, &mut draft)?;
+    left_out.extend(configuration_losses(&intake));
     let lost = epochs(redactor, &intake, &Mutex::new(&mut draft), progress)?;
     note.partly_read += lost;
     let mut own = draft.file(Path::new("redacted.json"), Format::Note, "a reported error")?;
@@ -230,6 +235,30 @@ fn quoted_errors(redactor: &Redactor, intake: &Intake, draft: &mut Draft) -> io:
         file.flush()?;
     }
     Ok(())
+}
+
+fn configurations(redactor: &Redactor, intake: &Intake, draft: &mut Draft) -> io::Result<()> {
+    if intake.configurations().is_empty() {
+        return Ok(());
+    }
+    let mut file =
+        draft.file(Path::new(SettingsFile::NAME), Format::Settings, "the server configuration")?;
+    let servers = redactor.configurations(intake.configurations());
+    SettingsFile { servers }.write(&mut file)?;
+    file.flush()
+}
+
+/// What the copy lacks of each configuration file.
+fn configuration_losses(intake: &Intake) -> BTreeSet<(String, String)> {
+    let mut all = BTreeSet::new();
+    for config in intake.configurations() {
+        let mut add = |what: &str| all.insert((config.place.file.to_string(), what.to_owned()));
+        add(&format!("its text and secrets; its settings are in {}", SettingsFile::NAME));
+        if config.digest.as_ref().is_some_and(DigestSource::needs_name) {
+            add("its digest, which depends on the server name; CONF_008 can compare only values");
+        }
+    }
+    all
 }
 
 /// Writes each epoch, and counts those that are so damaged that nothing is left of them.

@@ -10,13 +10,14 @@
 //! | `messages`, `numbers`, `sentences` | tell the names in a text from its fixed words and counts |
 //! | `words` | lists the fixed words, which are never replaced in a message |
 //! | `fields`, `bodies` | turn the declared columns into an allow-list, and apply it to a reply |
-//! | `lines`, `epochs`, `logs`, `objects` | write each kind of input |
+//! | `lines`, `epochs`, `logs`, `objects`, `configurations` | write each kind of input |
 //! | `naming`, `excerpt` | let `hindsight cut` write logs and objects with their real names |
 //! | `verify` | searches the result for the originals |
 //! | `copy`, `map` | put these together, and translate back |
 
 mod addresses;
 mod bodies;
+mod configurations;
 mod copy;
 mod epochs;
 #[doc(hidden)]

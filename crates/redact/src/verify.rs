@@ -11,6 +11,7 @@ use foldhash::fast::RandomState;
 use nats_hindsight_model::logs::redacted_stack_line;
 use nats_hindsight_model::rows::Holds;
 use nats_hindsight_snapshot::json::Cursor;
+use serde_json::Value;
 use smol_str::SmolStr;
 
 use crate::addresses;
@@ -30,6 +31,10 @@ const LONGEST: usize = 256;
 /// Most values that are remembered as clean while one file is searched.
 const REMEMBERED: usize = 100_000;
 
+/// The fields of server settings whose texts are our own. An account may be named like one of these texts.
+const OWN_FIELDS: &str = "key written origin form kind value word secret scheme user password release \
+    go_memory_limit problem expected nearest instead lost";
+
 /// How a file of a copy is searched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Format {
@@ -37,6 +42,8 @@ pub(crate) enum Format {
     Json,
     /// JSON whose texts are our own sentences.
     Note,
+    /// Server settings, whose keys are values in JSON.
+    Settings,
 }
 
 /// An original in a file.
@@ -146,6 +153,7 @@ impl<'a> Originals<'a> {
             };
             let found = match format {
                 Format::Log => self.in_log_line(line.trim_end(), &mut check),
+                Format::Settings => in_settings("", &serde_json::from_str(&line)?, &mut check),
                 Format::Json => in_json(&line, &mut check),
                 Format::Note => in_json(&line, &mut |text| self.in_sentence(text)),
             };
@@ -218,6 +226,23 @@ fn in_json(mut line: &str, check: &mut Check<'_>) -> Option<Hit> {
         }
     }
     None
+}
+
+/// The first text in server settings that is not our own and fails the check.
+fn in_settings(field: &str, json: &Value, check: &mut Check<'_>) -> Option<Hit> {
+    match json {
+        Value::String(text) if !OWN_FIELDS.split(' ').any(|own| own == field) => {
+            Some(Hit { original: check(text)?, place: format!("the field `{field}`") })
+        }
+        Value::Array(items) => items.iter().find_map(|it| in_settings(field, it, check)),
+        Value::Object(fields) => {
+            let is_named_by_key = fields.get("key").is_some_and(|key| key != "accounts.*");
+            let mut others =
+                fields.iter().filter(|(field, _)| !is_named_by_key || *field != "name");
+            others.find_map(|(field, it)| in_settings(field, it, check))
+        }
+        _ => None,
+    }
 }
 
 /// Whether a copy may have this text whatever its original is: it consists of fixed words, counts and pseudonyms.

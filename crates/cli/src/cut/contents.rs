@@ -1,10 +1,11 @@
-//! Writes epochs, log lines, quoted errors and Kubernetes objects as one file.
+//! Writes epochs, log lines, quoted errors, server settings and Kubernetes objects as one file.
 
 use std::fs::File;
 use std::io::{self, BufWriter, Write as _};
 use std::ops::RangeInclusive;
 
-use nats_hindsight_model::intake::{ErrorFile, Intake};
+use nats_hindsight_model::conf::ServerConfig;
+use nats_hindsight_model::intake::{ErrorFile, Intake, SettingsFile};
 use nats_hindsight_redact::excerpt::{CopiedLog, LogCopies, write_objects};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
@@ -16,6 +17,7 @@ pub(super) struct Contents {
     /// Each as `namespace/name`.
     pub(super) workloads: Vec<String>,
     pub(super) errors: Vec<ErrorFile>,
+    pub(super) configurations: Vec<ServerConfig>,
 }
 
 /// Some lines of a log.
@@ -27,7 +29,10 @@ pub(super) struct LogExcerpt {
 
 impl Contents {
     pub(super) fn is_empty(&self) -> bool {
-        self.logs.is_empty() && self.workloads.is_empty() && self.errors.is_empty()
+        self.logs.is_empty()
+            && self.workloads.is_empty()
+            && self.errors.is_empty()
+            && self.configurations.is_empty()
     }
 
     /// Writes a ZIP archive with all epochs of the intake, or a plain recording if there is nothing else.
@@ -62,6 +67,10 @@ impl Contents {
             zip.start_file(ErrorFile::name(at), options)?;
             errors.write(&mut zip)?;
         }
+        if !self.configurations.is_empty() {
+            zip.start_file(SettingsFile::NAME, options)?;
+            SettingsFile { servers: self.configurations.clone() }.write(&mut zip)?;
+        }
         zip.finish()?.flush()
     }
 
@@ -71,6 +80,7 @@ impl Contents {
         let all = [
             (lines.sum(), "log line"),
             (self.workloads.len() as u64, "Kubernetes workload"),
+            (self.configurations.len() as u64, "server configuration"),
             (self.errors.iter().map(|it| it.quotes.len() as u64).sum(), "quoted error"),
         ];
         let present = all.into_iter().filter(|(count, _)| *count > 0);

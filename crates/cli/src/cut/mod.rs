@@ -54,7 +54,11 @@ pub(crate) fn run(args: &CutArgs, rules: &Rules) -> Result<ExitCode, CliError> {
     let limits = sources::limits(&args.sources)?;
     let sources = sources::held(args.sources.paths(), &limits)?;
     let mut intake = sources::open_sources(&sources, &limits, rules.messages())?;
-    if intake.has_logs() || intake.platform().is_some() || !intake.quoted_errors().is_empty() {
+    if intake.has_logs()
+        || intake.platform().is_some()
+        || !intake.quoted_errors().is_empty()
+        || !intake.configurations().is_empty()
+    {
         // It is read again, because only copies of logs need a temporary folder.
         drop(intake);
         return ticket::cut(args, &sources, rules).map(|()| ExitCode::SUCCESS);

@@ -1,4 +1,4 @@
-//! Cuts an input that has logs, quoted errors or Kubernetes objects.
+//! Cuts an input that has logs, quoted errors, server configuration or Kubernetes objects.
 //!
 //! The epochs are chosen first, beside all other evidence. Then ever smaller drafts are written and analysed, so
 //! nothing here has to know which lines or objects a check reads.
@@ -19,6 +19,7 @@ use nats_hindsight_model::intake::{self, EpochIndex, ErrorFile, Intake, Source};
 use nats_hindsight_model::logs::SystemLogs;
 use nats_hindsight_redact::excerpt::{CopiedLog, LogCopies};
 use nats_hindsight_settings::range::Range;
+use nats_hindsight_verdict::configured::CONFIG;
 
 use super::contents::{Contents, LogExcerpt};
 use super::expected::{Expected, causes};
@@ -56,6 +57,7 @@ pub(super) fn cut(args: &CutArgs, sources: &[Source], rules: &Rules) -> Result<(
     let original = judge(&cutter.intake, &cutter.options)?;
     let mut wanted = cutter.select(&original, rules)?;
     cutter.choose_epochs(&mut wanted)?;
+    cutter.give_up_digests(&mut wanted)?;
     let contents = cutter.choose_contents(&wanted)?;
     let draft = cutter.verified_draft(&contents, &wanted)?;
     File::open(&draft.path)
@@ -158,12 +160,43 @@ impl<'a> Cutter<'a> {
         )
     }
 
-    fn choose_contents(&self, wanted: &Expected<'_>) -> Result<Contents, CliError> {
-        let mut contents = Contents {
+    fn everything(&self, report: &Report) -> Result<Contents, CliError> {
+        Ok(Contents {
             logs: self.excerpts(Period::ALL)?,
-            workloads: joined_workloads(wanted.report),
+            workloads: joined_workloads(report),
             errors: self.error_files(),
-        };
+            configurations: self.intake.configurations().to_vec(),
+        })
+    }
+
+    /// A cut has no digests of configuration files, because passwords could be guessed against them.
+    fn give_up_digests(&self, wanted: &mut Expected<'_>) -> Result<(), CliError> {
+        if self.intake.configurations().iter().all(|it| it.digest.is_none()) {
+            return Ok(());
+        }
+        let draft = self.draft(&self.everything(wanted.report)?)?;
+        let mut lost = wanted.compare(&draft.report).lost;
+        lost.retain(|it| it.evidence.iter().any(|fact| fact.endpoint == CONFIG));
+        if lost.is_empty() {
+            return Ok(());
+        }
+        if self.args.finding.is_some() {
+            return Err(refusal(
+                &lost,
+                "it needs the digest of a configuration file, which a cut leaves out; try `hindsight redact`",
+            ));
+        }
+        let text = format!(
+            "without the digests of configuration files, the cut lacks or changes {}",
+            named(&lost)
+        );
+        print_message("warning", &text);
+        wanted.findings.retain(|finding| lost.iter().all(|it| it.id != finding.id));
+        Ok(())
+    }
+
+    fn choose_contents(&self, wanted: &Expected<'_>) -> Result<Contents, CliError> {
+        let mut contents = self.everything(wanted.report)?;
         let fullest = self.verified_draft(&contents, wanted)?.report;
         let mut expected = wanted.compare(&fullest).kept;
         let explaining = expected.findings.iter().flat_map(|finding| causes(finding, &fullest));
@@ -201,10 +234,16 @@ impl<'a> Cutter<'a> {
         {
             contents.errors.clear();
         }
+        if !contents.configurations.is_empty()
+            && suffices(&Contents { configurations: Vec::new(), ..contents.clone() })?
+        {
+            contents.configurations.clear();
+        }
         if self.args.finding.is_some() {
             minimise(&mut contents, |it| &mut it.logs, suffices)?;
             minimise(&mut contents, |it| &mut it.workloads, suffices)?;
             minimise(&mut contents, |it| &mut it.errors, suffices)?;
+            minimise(&mut contents, |it| &mut it.configurations, suffices)?;
         }
         Ok(contents)
     }
@@ -280,7 +319,7 @@ impl<'a> Cutter<'a> {
         if contents.is_empty() {
             print_message(
                 "note",
-                "logs and Kubernetes objects are left out, because no selected finding needs them",
+                "configuration, logs and Kubernetes objects are left out, because no selected finding needs them",
             );
             return print_message("cut", &format!("{of_epochs} are in {}", out.display()));
         }

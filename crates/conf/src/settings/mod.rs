@@ -29,6 +29,7 @@ mod table;
 mod tests;
 mod text;
 mod values;
+mod vocabulary;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,6 +40,8 @@ pub use table::is_declared;
 use table::{Key, ROOT};
 pub(crate) use table::{is_key, is_top_level_key};
 pub(crate) use values::Secrets;
+pub use vocabulary::keys;
+pub(crate) use vocabulary::{is_allowed, is_spelling};
 
 use crate::syntax::{Data, Node, Parsed};
 use crate::{DigestSource, Flaw, FlawKind, Hole, HoleKind, Place, ServerConfig, Setting, Value};

@@ -66,6 +66,7 @@ pub(super) fn read(opened: &mut Opened) {
     for (name, role) in &roles {
         let kind = match role {
             Role::BeyondLimit => "limit",
+            Role::UnreadableYaml(_) => "input_foreign",
             Role::OtherChart
                 if texts.get(name).is_some_and(|it| it.source.explicit)
                     && replaced.contains(name.as_str()) =>
@@ -133,6 +134,16 @@ fn outcome_of(role: Role) -> Outcome {
             FileState::Ignored,
             "Helm values for a NATS chart other than the official one in version 1.0 or later",
             ASK,
+        ),
+        Role::UnreadableYaml(Some(line)) => Outcome::new(
+            FileState::NotRead,
+            format!("YAML with a syntax error near line {line}"),
+            "ask for the file as it is deployed",
+        ),
+        Role::UnreadableYaml(None) => Outcome::new(
+            FileState::NotRead,
+            "YAML that is nested too deeply or has too many aliases",
+            "",
         ),
         Role::BeyondLimit => {
             let what = format!(

@@ -90,7 +90,8 @@ impl Replay {
     fn options(&self, system: &Filed, intake: &Intake, settings: Settings) -> Options {
         let mut checks = self.wanted.rules.checks.checks().to_vec();
         // What logs and pods show may be reported by one check only because another did not run.
-        let has_only_epochs = !intake.has_logs() && intake.platform().is_none();
+        let has_only_epochs =
+            !intake.has_logs() && intake.platform().is_none() && intake.configurations().is_empty();
         if let Some(codes) = &self.wanted.codes
             && (has_only_epochs || codes.is_empty())
         {
@@ -166,8 +167,9 @@ impl Replay {
         })?;
         // A place without any recording was read as well.
         let systems = systems.max(1);
-        // Kubernetes objects alone count as one epoch, as in a report.
-        let epochs = epochs.max(usize::from(intake.platform().is_some()));
+        // Kubernetes objects or configuration files alone count as one epoch, as in a report.
+        let has_others = intake.platform().is_some() || !intake.configurations().is_empty();
+        let epochs = epochs.max(usize::from(has_others));
         to.read.add(&Coverage { systems, epochs, incomplete, unreadable: intake.problems.len() });
         self.send(&mut rows, to)?;
         Ok(())

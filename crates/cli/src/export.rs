@@ -110,21 +110,28 @@ pub(crate) fn run(args: &ExportArgs, mut loader: Loader) -> Result<ExitCode, Cli
         ExportError::Engine(error) => error.into(),
         ExportError::Write(source) => failed(source),
     })?;
-    if summary.epochs == 0 {
+    let configurations = intake.configurations().len();
+    if summary.epochs == 0 && configurations == 0 {
         print_message("error", sources::no_epoch(intake.inputs.len() + intake.problems.len()));
         return Ok(ExitCode::from(3));
     }
     // If standard error is closed, there is nowhere to report it.
-    let _ = writeln!(io::stderr(), "{}", told(&summary, intake.problems.len()));
+    let _ = writeln!(io::stderr(), "{}", told(&summary, configurations, intake.problems.len()));
     let lacks = args.require_coverage
         && (summary.incomplete > 0 || intake.epochs.is_empty() || !intake.problems.is_empty());
     Ok(ExitCode::from(if lacks { 4 } else { 0 }))
 }
 
 /// What was read, and what the tables cannot tell.
-fn told(summary: &Summary, problems: usize) -> String {
+fn told(summary: &Summary, configurations: usize, problems: usize) -> String {
     let Summary { systems, epochs, rows, .. } = *summary;
-    let counted = [(rows, "row"), (epochs, "epoch"), (systems, "system")]
+    let counts = if epochs == 0 {
+        vec![(rows, "row"), (configurations, "server configuration")]
+    } else {
+        vec![(rows, "row"), (epochs, "epoch"), (systems, "system")]
+    };
+    let counted = counts
+        .into_iter()
         .map(|(count, what)| format!("{count} {what}{}", if count == 1 { "" } else { "s" }));
-    counted.join(" of ") + &summary.missing(problems)
+    counted.collect::<Vec<_>>().join(" of ") + &summary.missing(problems)
 }

@@ -68,7 +68,12 @@ pub(crate) fn run(args: &TimelineArgs, mut loader: Loader) -> Result<ExitCode, C
         (args.selection.range(&intake)?, intake)
     };
     if intake.epochs.is_empty() && !intake.has_logs() && intake.platform().is_none() {
-        print_message("error", sources::no_epoch(intake.inputs.len() + intake.problems.len()));
+        let why = if intake.configurations().is_empty() {
+            sources::no_epoch(intake.inputs.len() + intake.problems.len())
+        } else {
+            sources::without_epochs(&intake)
+        };
+        print_message("error", why);
         return Ok(ExitCode::from(3));
     }
     let progress = Progress::count("judging");

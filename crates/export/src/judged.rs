@@ -1,10 +1,11 @@
 //! Rows of the report.
 
 use nats_hindsight_analyzer::report::{Finding, Problem, SystemReport, Unknown};
+use nats_hindsight_model::conf::ServerConfig;
 use serde_json::json;
 
-use crate::pods;
 use crate::table::{Kind, Row, Table, Value};
+use crate::{configured, pods};
 
 /// A table whose rows come from the report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,6 +16,7 @@ pub(crate) enum Judged {
     Epochs,
     Problems,
     Pods,
+    Settings,
 }
 
 const SYSTEM: (&str, Kind, &str) = ("system", Kind::Text, "Label of the system.");
@@ -97,8 +99,15 @@ const PROBLEMS: [(&str, Kind, &str); 5] = [
 ];
 
 impl Judged {
-    pub(crate) const ALL: [Self; 6] =
-        [Self::Findings, Self::Unknowns, Self::Checks, Self::Epochs, Self::Problems, Self::Pods];
+    pub(crate) const ALL: [Self; 7] = [
+        Self::Findings,
+        Self::Unknowns,
+        Self::Checks,
+        Self::Epochs,
+        Self::Problems,
+        Self::Pods,
+        Self::Settings,
+    ];
 
     pub(crate) fn table(self) -> Table {
         match self {
@@ -109,6 +118,7 @@ impl Judged {
             }
             Self::Checks => Table::new("checks", "How often a check judged what.", &CHECKS),
             Self::Epochs => Table::new("epochs", "An epoch of a system.", &EPOCHS),
+            Self::Settings => configured::table(),
             Self::Pods => {
                 Table::new("pods", "A Kubernetes pod of a server or a service.", &pods::COLUMNS)
             }
@@ -119,9 +129,10 @@ impl Judged {
     }
 
     /// The rows of one system.
-    pub(crate) fn rows(self, system: &SystemReport) -> Vec<Row> {
+    pub(crate) fn rows(self, system: &SystemReport, configurations: &[ServerConfig]) -> Vec<Row> {
         let label = || Value::text(&system.system);
         match self {
+            Self::Settings => configured::rows(system, configurations),
             Self::Findings => system.findings.iter().map(|one| finding(label(), one)).collect(),
             Self::Unknowns => system.unknowns.iter().map(|one| unknown(label(), one)).collect(),
             Self::Checks => {

@@ -12,9 +12,11 @@
 //! | `recorded` | rows of replies, and how each request went |
 //! | `judged` | rows of the report |
 //! | `logged` | rows of server logs |
+//! | `configured` | rows of the settings in configuration files |
 //! | `pods` | rows of the Kubernetes pods that are joined to a system |
 //! | [`output`] | files, in each format |
 
+mod configured;
 mod judged;
 pub mod list;
 mod logged;

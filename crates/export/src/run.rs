@@ -319,7 +319,8 @@ impl<'a> Run<'a> {
             let epoch = in_range.map_or(system.epochs.last(), |[_, to]| system.epochs.get(*to));
             let day = epoch.and_then(|epoch| epoch.time.get(..10)).unwrap_or_default().to_owned();
             written = judged.iter().try_for_each(|(table, exported, judged)| {
-                let rows = judged.rows(&system).into_iter().map(|row| exported.pick(row));
+                let rows = judged.rows(&system, self.intake.configurations());
+                let rows = rows.into_iter().map(|row| exported.pick(row));
                 each(Part {
                     table: *table,
                     system: &system.system,

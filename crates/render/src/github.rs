@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::file_line::FileLine;
 use super::not_seen;
 use super::row::{Entry, entries};
 use nats_hindsight_analyzer::plain;
@@ -20,6 +21,7 @@ struct Annotation {
     severity: Severity,
     title: &'static str,
     message: String,
+    place: Option<FileLine>,
 }
 
 /// One command for each system of which something was not seen, then one for each row of an event,
@@ -29,10 +31,11 @@ pub fn render(report: &Report) -> String {
         severity: Severity::Info,
         title: NOT_SEEN,
         message,
+        place: None,
     });
     let mut events: Vec<Entry<'_>> = report.systems.iter().flat_map(entries).collect();
     events.sort_by_key(|entry| !entry.line.open);
-    let mut all: Vec<Annotation> = missing.chain(events.iter().map(annotation)).collect();
+    let mut all: Vec<Annotation> = missing.chain(events.iter().flat_map(annotations)).collect();
     let mut summaries = String::new();
     for severity in Severity::ALL.into_iter().rev() {
         let of_level = |one: &Annotation| one.severity == severity;
@@ -46,19 +49,30 @@ pub fn render(report: &Report) -> String {
         });
         summaries.push_str(&summary(severity, &beyond.collect::<Vec<_>>()));
     }
-    let single = |one: &Annotation| command(one.severity, one.title, &[&one.message]);
+    let single =
+        |one: &Annotation| command(one.severity, one.title, one.place.as_ref(), &[&one.message]);
     all.iter().map(single).chain([summaries]).collect()
 }
 
-fn annotation(entry: &Entry<'_>) -> Annotation {
-    let Entry { system, line, id, count, subjects, times } = entry;
+/// One for each line of a configuration file that the row is about, or else one without a place.
+fn annotations(entry: &Entry<'_>) -> Vec<Annotation> {
+    let Entry { system, line, id, count, subjects, times, places } = entry;
     let severity = line.severity.as_str();
     let findings = words::count(*count, "finding", "findings");
     let message = format!(
         "{} ({severity}, {subjects} of system {system}; {times}; {findings}, {id})",
         line.says
     );
-    Annotation { severity: line.severity, title: line.code, message }
+    let at = |place| Annotation {
+        severity: line.severity,
+        title: line.code,
+        message: message.clone(),
+        place,
+    };
+    if places.is_empty() {
+        return vec![at(None)];
+    }
+    places.iter().cloned().map(Some).map(at).collect()
 }
 
 /// Counts annotations by their title, and lists as many of them as fit.
@@ -80,17 +94,25 @@ fn summary(severity: Severity, rest: &[Annotation]) -> String {
         }
         lines.push(line);
     }
-    command(severity, &format!("{} more", rest.len()), &lines)
+    command(severity, &format!("{} more", rest.len()), None, &lines)
 }
 
-fn command(severity: Severity, title: &str, lines: &[impl AsRef<str>]) -> String {
+fn command(
+    severity: Severity,
+    title: &str,
+    place: Option<&FileLine>,
+    lines: &[impl AsRef<str>],
+) -> String {
     let level = match severity {
         Severity::Critical => "error",
         Severity::Warning => "warning",
         Severity::Info => "notice",
     };
     let lines: Vec<String> = lines.iter().map(|line| data(line.as_ref())).collect();
-    format!("::{level} title={}::{}\n", property(title), lines.join("%0A"))
+    let place = place
+        .map(|it| format!("file={},line={},", property(&it.file), it.line))
+        .unwrap_or_default();
+    format!("::{level} {place}title={}::{}\n", property(title), lines.join("%0A"))
 }
 
 /// What follows the second `::`. A line break would begin another command.

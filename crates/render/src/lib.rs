@@ -2,6 +2,7 @@
 
 mod advice;
 pub mod csv;
+mod file_line;
 mod files;
 pub mod github;
 pub mod html;

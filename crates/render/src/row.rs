@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::file_line::FileLine;
 use super::subject;
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{
@@ -98,6 +99,8 @@ pub(super) struct Entry<'a> {
     pub(super) subjects: String,
     /// When they began and ended.
     pub(super) times: String,
+    /// The lines of configuration files that they are about.
+    pub(super) places: BTreeSet<FileLine>,
 }
 
 /// The rows of all events of a system, the worst first.
@@ -107,6 +110,7 @@ pub(super) fn entries(system: &SystemReport) -> impl Iterator<Item = Entry<'_>> 
     let end = system.end();
     system.events.iter().flat_map(Event::each_row).map(move |EventRow { ids, line, .. }| {
         let of_row = ids.iter().filter_map(|id| findings.get(id.as_str()));
+        let places = of_row.clone().filter_map(|finding| FileLine::of(finding)).collect();
         let latest = of_row.clone().map(|finding| &finding.last_seen.time).max();
         let subjects: BTreeSet<&Subject> = of_row.map(|finding| &finding.subject).collect();
         let first = subjects.first().map_or_else(String::new, |first| subject::name(first));
@@ -120,6 +124,7 @@ pub(super) fn entries(system: &SystemReport) -> impl Iterator<Item = Entry<'_>> 
             line,
             id: ids.first().map_or("", String::as_str),
             count: ids.len(),
+            places,
             subjects: plain::shown(&(first + &more)),
             times: if line.momentary {
                 happened(good.as_deref(), &line.since, latest.unwrap_or(&line.since.time))

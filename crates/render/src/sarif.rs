@@ -10,6 +10,7 @@ use nats_hindsight_snapshot::hex;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
+use super::file_line::FileLine;
 use super::row::{Row, rows};
 use super::{json, not_seen};
 
@@ -117,6 +118,12 @@ fn results(rows: &[Row<'_>], checks: &[&Check]) -> Vec<Value> {
 
 fn result(row: &Row<'_>, rule: Option<usize>, line_hash: &str) -> Value {
     let finding = row.finding;
+    let (uri, line) = match FileLine::of(finding) {
+        Some(FileLine { file, line }) => {
+            (encoded(&file).replace("%2F", "/").replace("%2E", "."), line)
+        }
+        None => (path(row.system, &finding.subject), 1),
+    };
     json!({
         "ruleId": finding.code,
         "ruleIndex": rule,
@@ -124,8 +131,8 @@ fn result(row: &Row<'_>, rule: Option<usize>, line_hash: &str) -> Value {
         "message": message(&format!("{}: {} ({})", row.subject(), finding.says, row.times())),
         "locations": [{
             "physicalLocation": {
-                "artifactLocation": { "uri": path(row.system, &finding.subject) },
-                "region": { "startLine": 1 },
+                "artifactLocation": { "uri": uri },
+                "region": { "startLine": line },
             },
         }],
         "partialFingerprints": {

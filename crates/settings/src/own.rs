@@ -76,6 +76,12 @@ pub(crate) fn each(
             let (shown, text) = (path.display().to_string(), file.text());
             ConfigError::new(&shown, text, place(text, &mistake), mistake.why)
         })?;
+        if let Ok(Check { code, slug, .. }) = Rules::default().find(&declared.code) {
+            found.notes.push(format!(
+                "{} replaces the built-in check {code} {slug}; give it another code to run both",
+                path.display()
+            ));
+        }
     }
     Ok(found)
 }

@@ -7,6 +7,8 @@
 
 pub mod check;
 #[doc(hidden)]
+pub mod configured;
+#[doc(hidden)]
 pub mod internal;
 pub mod inventory;
 pub mod plain;
@@ -17,6 +19,8 @@ pub mod quoted;
 pub mod releases;
 mod renamed;
 pub mod report;
+#[doc(hidden)]
+pub mod setting_rows;
 pub mod settings;
 #[doc(hidden)]
 pub mod suggest;

@@ -71,6 +71,7 @@ fn generated() -> Result<BTreeMap<PathBuf, String>, serde_json::Error> {
         files.insert(tables.join(format!("{}.md", table.name())), table_page::of(table, &checks));
     }
     files.insert(tables.join("README.md"), table_page::index());
+    files.insert(tables.join("declared-settings.md"), table_page::declared_settings());
     for (name, page) in messages::pages::all() {
         files.insert(Path::new(MESSAGES).join(name), page);
     }

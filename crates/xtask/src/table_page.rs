@@ -3,6 +3,7 @@
 use nats_hindsight_analyzer::check::Check;
 use nats_hindsight_model::rows::tables::columns;
 use nats_hindsight_model::rows::{Absent, Declared, Role, Shape, TableKind};
+use nats_hindsight_verdict::setting_rows::{COLUMNS, DOC, NAME};
 
 /// The page of a table.
 pub(crate) fn of(table: TableKind, checks: &[&'static Check]) -> String {
@@ -22,6 +23,21 @@ pub(crate) fn of(table: TableKind, checks: &[&'static Check]) -> String {
     )
 }
 
+/// The page of the table that comes from configuration files.
+pub(crate) fn declared_settings() -> String {
+    let rows: Vec<_> =
+        COLUMNS.iter().map(|it| format!("| `{}` | {} |\n", it.name, it.doc)).collect();
+    format!(
+        "<!-- Made by `cargo xtask docs`. -->\n\n# {NAME}\n\n{DOC}\n\n\
+         The rows come from [server configuration](../server-configuration.md) in the input. Defaults are not \
+         filled in.\nA column is null if the value has another type or is unknown, as with a variable that the \
+         input lacks.\n`listen` appears as `host` and `port`, and a single `url` as `urls.0`. \
+         `crates/conf/data/keys.toml` lists all keys.\n\n\
+         | column | what it is |\n|---|---|\n{}",
+        rows.concat(),
+    )
+}
+
 /// The list of all tables.
 pub(crate) fn index() -> String {
     let row = |table: TableKind| {
@@ -35,7 +51,7 @@ pub(crate) fn index() -> String {
          A column that is newer than nats-server 2.10.0 names its first releases, one for each release line: \
          *from 2.10.28 and\n2.11.2 on* leaves out 2.11.0 and 2.11.1. In exports and queries it is null for \
          older servers, and for servers\nwhose version is not in the recording.\n\n\
-         | table | endpoint | a row is |\n|---|---|---|\n{rows}"
+         | table | endpoint | a row is |\n|---|---|---|\n{rows}| [{NAME}]({NAME}.md) | configuration files | {DOC} |\n"
     )
 }
 

@@ -11,6 +11,14 @@ use super::process;
 use crate::aliases::{self, Alias};
 use crate::check::{Check, Scan};
 
+/// Families whose codes and slugs were free for own checks in 0.2.0.
+const LATER_FAMILIES: [&str; 2] = ["CONF_", "UPGRADE_"];
+
+/// Whether an own check may take the code or slug of this one.
+fn gives_way(check: &Check) -> bool {
+    !check.is_declared() && LATER_FAMILIES.iter().any(|family| check.code.starts_with(family))
+}
+
 /// The checks that a run can select from. The default is the built-in checks.
 ///
 /// A program may hold several sets. Declaring a check in one does not affect the others.
@@ -69,7 +77,8 @@ impl Rules {
         declared: &Declaration,
         class: &Classification,
     ) -> Result<&'static Check, Mistake> {
-        let check = own::check(declared, class, &|name| self.find(name).ok())?;
+        let known = |name: &str| self.find(name).ok().filter(|check| !gives_way(check));
+        let check = own::check(declared, class, &known)?;
         self.insert(check);
         Ok(check)
     }
@@ -122,8 +131,9 @@ impl Rules {
     pub fn find(&self, wanted: &str) -> Result<&'static Check, Option<&'static str>> {
         let wanted = wanted.trim();
         let is_wanted = |name: &str| name.eq_ignore_ascii_case(wanted);
-        let found = self.checks.iter().find(|check| is_wanted(check.code) || is_wanted(check.slug));
-        found.copied().ok_or_else(|| {
+        let found =
+            self.checks.iter().filter(|check| is_wanted(check.code) || is_wanted(check.slug));
+        found.max_by_key(|check| check.is_declared()).copied().ok_or_else(|| {
             let names = self.checks.iter().flat_map(|c| [(c.code, c.code), (c.code, c.slug)]);
             nearest(wanted, names)
         })

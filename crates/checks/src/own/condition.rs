@@ -9,12 +9,12 @@ use std::thread;
 use cel::common::ast::{Expr, IdedExpr, LiteralValue, SourceInfo, operators};
 use cel::common::types::CelDouble;
 use cel::{Context, Env, ExecutionError, Program, Value};
+use nats_hindsight_model::conf;
 use nats_hindsight_model::order::Order as _;
-use nats_hindsight_model::rows::tables::columns;
-use nats_hindsight_model::rows::{Declared, TableKind};
 use nats_hindsight_verdict::suggest;
 
 use super::Mistake;
+use super::table::{Column, Table};
 use super::value::{self, NANOS};
 
 /// Most characters of a condition. With the next two limits, none can take much time or memory.
@@ -53,12 +53,12 @@ pub(super) struct Condition {
     expression: IdedExpr,
     divides: bool,
     /// The columns that it reads.
-    pub(super) columns: Vec<&'static Declared>,
+    pub(super) columns: Vec<Column>,
 }
 
 impl Condition {
     /// Reads a condition over the columns of a table. `field` says where it stands.
-    pub(super) fn read(field: &'static str, text: &str, table: TableKind) -> Result<Self, Mistake> {
+    pub(super) fn read(field: &'static str, text: &str, table: Table) -> Result<Self, Mistake> {
         let mistake = move |at: Option<usize>, why: String| Mistake { field, at, why };
         let depth = text.chars().scan(0_usize, |depth, c| {
             *depth = match c {
@@ -82,16 +82,16 @@ impl Condition {
     /// Whether it holds, if the columns have these values; `None` if that is not known.
     pub(super) fn holds(
         &self,
-        now: jiff::Timestamp,
-        value: impl Fn(&'static Declared) -> Option<Value>,
+        now: Option<jiff::Timestamp>,
+        value: impl Fn(Column) -> Option<Value>,
     ) -> Option<bool> {
         let mut context = context(now);
         if self.divides {
             context.add_function(DIVIDE, divide).ok()?;
         }
         for column in &self.columns {
-            if let Some(value) = value(column) {
-                context.add_variable_from_value(column.name.to_lowercase(), value);
+            if let Some(value) = value(*column) {
+                context.add_variable_from_value(column.name().to_lowercase(), value);
             }
         }
         match context.resolve(&self.expression) {
@@ -101,9 +101,11 @@ impl Condition {
     }
 }
 
-fn context(now: jiff::Timestamp) -> Context<'static, 'static> {
+fn context(now: Option<jiff::Timestamp>) -> Context<'static, 'static> {
     let mut context = Context::with_env(Arc::clone(&ENV));
-    context.add_variable_from_value(NOW, value::moment(now));
+    if let Some(now) = now {
+        context.add_variable_from_value(NOW, value::moment(now));
+    }
     context
 }
 
@@ -127,7 +129,7 @@ fn divide_sample(dividend: Value, divisor: Value) -> Result<Value, ExecutionErro
 /// A mistake, and its place in the text if there is one.
 type At = (Option<usize>, String);
 
-fn read(text: &str, table: TableKind) -> Result<Condition, At> {
+fn read(text: &str, table: Table) -> Result<Condition, At> {
     let program = Program::compile(text).map_err(|errors| {
         let Some(first) = errors.errors.first() else { return (None, "this is no CEL".to_owned()) };
         let (line, column) = first.pos;
@@ -147,16 +149,16 @@ fn read(text: &str, table: TableKind) -> Result<Condition, At> {
     let mut expression = program.expression().clone();
     reader.prepare(&mut expression)?;
     reader.check(&expression, &reader.sample()?)?;
-    reader.columns.order_by_key(|column| column.name);
-    reader.columns.dedup_by_key(|column| column.name);
+    reader.columns.order_by_key(|column| column.name());
+    reader.columns.dedup_by_key(|column| column.name());
     Ok(Condition { expression, divides: reader.divides, columns: reader.columns })
 }
 
 /// Finds the columns of a condition and its mistakes.
 struct Reader<'a> {
-    table: TableKind,
+    table: Table,
     info: &'a SourceInfo,
-    columns: Vec<&'static Declared>,
+    columns: Vec<Column>,
     divides: bool,
 }
 
@@ -206,11 +208,12 @@ impl Reader<'_> {
         Ok(())
     }
 
-    fn column(&self, name: &str) -> Result<&'static Declared, String> {
-        let all = columns(self.table);
-        let found = all.iter().find(|column| column.name.to_lowercase() == name);
+    fn column(&self, name: &str) -> Result<Column, String> {
+        let all = self.table.columns();
+        let found = all.iter().find(|column| column.name().to_lowercase() == name);
         found.copied().ok_or_else(|| {
-            let names: Vec<String> = all.iter().map(|column| column.name.to_lowercase()).collect();
+            let names: Vec<String> =
+                all.iter().map(|column| column.name().to_lowercase()).collect();
             let names: Vec<&str> = names.iter().map(String::as_str).collect();
             suggest::unknown(&format!("column of {}", self.table.name()), name, &names)
         })
@@ -218,12 +221,37 @@ impl Reader<'_> {
 
     /// Values of the types that the columns have.
     fn sample(&self) -> Result<Context<'static, 'static>, At> {
-        let mut context = context(jiff::Timestamp::UNIX_EPOCH);
+        let mut context = context(Some(jiff::Timestamp::UNIX_EPOCH));
         context.add_function(DIVIDE, divide_sample).map_err(|error| (None, error.to_string()))?;
         for column in &self.columns {
-            context.add_variable_from_value(column.name.to_lowercase(), value::sample(column.of));
+            context
+                .add_variable_from_value(column.name().to_lowercase(), value::sample(column.of()));
         }
         Ok(context)
+    }
+
+    /// A check that compares `key` with an alias or a misspelt key would never fire.
+    fn check_keys(&self, sides: &[IdedExpr], sample: &Context<'_, '_>) -> Result<(), At> {
+        let is_key = |side: &IdedExpr| matches!(&side.expr, Expr::Ident(name) if name == "key");
+        if self.table != Table::Settings || !sides.iter().any(is_key) {
+            return Ok(());
+        }
+        let keys: Vec<&str> = conf::keys().collect();
+        let values = sides.iter().flat_map(|side| match &side.expr {
+            Expr::List(list) => &list.elements[..],
+            _ => std::slice::from_ref(side),
+        });
+        for node in values.filter(|node| matches!(node.expr, Expr::Literal(_))) {
+            if let Ok(Value::String(key)) = sample.resolve(node)
+                && !key.is_empty()
+                && !keys.contains(&key.as_str())
+            {
+                let near = suggest::nearest(&key, keys.iter().map(|it| (*it, *it)));
+                let near = near.map(|it| format!(" (did you mean `{it}`?)")).unwrap_or_default();
+                return Err((self.at(node), format!("no setting has the key `{key}`{near}")));
+            }
+        }
+        Ok(())
     }
 
     /// Finds parts that no row could answer. `&&` and `||` would hide them.
@@ -234,6 +262,9 @@ impl Reader<'_> {
                 return call.args.iter().try_for_each(|argument| self.check(argument, sample));
             }
             let compares = [operators::EQUALS, operators::NOT_EQUALS].contains(&&*call.func_name);
+            if compares || call.func_name == operators::IN {
+                self.check_keys(&call.args, sample)?;
+            }
             if let ([one, other], true) = (&call.args[..], compares)
                 && let (Ok(one), Ok(other)) = (sample.resolve(one), sample.resolve(other))
                 && value::word(&one) != value::word(&other)
@@ -264,21 +295,23 @@ impl Reader<'_> {
 
 #[cfg(test)]
 mod tests {
+    use nats_hindsight_model::rows::TableKind;
+
     use super::*;
 
     fn read(text: &str) -> Result<Condition, Mistake> {
-        Condition::read("finding", text, TableKind::Streams)
+        Condition::read("finding", text, Table::Replies(TableKind::Streams))
     }
 
     /// The answer for a stream with two subjects.
     fn holds(text: &str, bytes: f64, messages: f64) -> Option<bool> {
-        let value = |column: &'static Declared| match column.name.to_lowercase().as_str() {
+        let value = |column: Column| match column.name().to_lowercase().as_str() {
             "bytes" => Some(Value::Float(bytes)),
             "messages" => Some(Value::Float(messages)),
             "subjects" => Some(vec!["a", "b"].into()),
             _ => None,
         };
-        read(text).unwrap().holds(jiff::Timestamp::UNIX_EPOCH, value)
+        read(text).unwrap().holds(Some(jiff::Timestamp::UNIX_EPOCH), value)
     }
 
     #[test]

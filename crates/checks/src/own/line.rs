@@ -2,6 +2,7 @@
 
 use nats_hindsight_model::rows::TableKind;
 
+use super::table::Table;
 use super::template::{About, Part, Placeholders};
 use crate::report::{Command, Invocation};
 
@@ -53,7 +54,7 @@ impl Line {
         let values: Vec<&str> = split.iter().map(|(_, value)| value.as_str()).collect();
         let mut words = Vec::new();
         for (at, (written, value)) in split.iter().enumerate() {
-            if value == "{}" && placeholders.table == TableKind::Consumers {
+            if value == "{}" && placeholders.table == Table::Replies(TableKind::Consumers) {
                 let name = |key: &&'static str| Word {
                     written: format!(" {{{key}}}"),
                     parts: vec![Part::Name(key)],

@@ -6,8 +6,10 @@ mod class;
 mod condition;
 mod line;
 mod rows;
+mod settings;
 mod shown;
 mod step;
+mod table;
 mod template;
 mod value;
 mod wording;
@@ -21,6 +23,7 @@ use serde::Deserialize;
 #[doc(hidden)]
 pub use self::class::Classification;
 use self::condition::Condition;
+use self::table::Table;
 use self::wording::Wording;
 use crate::check::Check;
 use crate::report::Severity;
@@ -88,7 +91,7 @@ impl Rule {
     /// The columns that its conditions read.
     fn deciding(&self) -> impl Iterator<Item = &'static Declared> {
         let conditions = self.only.iter().chain([&self.finding]);
-        conditions.flat_map(|condition| condition.columns.iter().copied())
+        conditions.flat_map(|condition| &condition.columns).filter_map(|it| it.of_reply())
     }
 }
 
@@ -123,7 +126,7 @@ pub fn check(
         (only.transpose()?, Condition::read("finding", &declared.finding, table)?);
     let rule = Rule { wording: Wording::read(declared, table)?, only, finding };
     let mut columns: Vec<&Declared> = rule.deciding().collect();
-    for shown in &rule.wording.columns {
+    for shown in rule.wording.columns.iter().filter_map(|it| it.of_reply()) {
         if columns.iter().all(|column| column.name != shown.name) {
             columns.push(shown);
         }
@@ -147,11 +150,13 @@ fn leaked(text: &str) -> &'static str {
 }
 
 /// The table of this name, and what all checks on it declare.
-fn table(wanted: &str) -> Result<(TableKind, Check), Mistake> {
+fn table(wanted: &str) -> Result<(Table, Check), Mistake> {
     let plain = wanted.replace('_', "-");
-    let judged =
-        TableKind::ALL.into_iter().filter_map(|table| Some((table, rows::of_table(table)?)));
-    let mut judged: Vec<(TableKind, Check)> = judged.collect();
+    let judged = TableKind::ALL
+        .into_iter()
+        .filter_map(|table| Some((Table::Replies(table), rows::of_table(table)?)));
+    let mut judged: Vec<(Table, Check)> = judged.collect();
+    judged.push((Table::Settings, settings::ON_SETTINGS));
     let found = judged.iter().position(|(table, _)| table.name() == plain);
     let at = found.ok_or_else(|| {
         let names: Vec<&str> = judged.iter().map(|(table, _)| table.name()).collect();

@@ -8,6 +8,7 @@ use nats_hindsight_model::rows::tables::{
 use nats_hindsight_model::rows::{Declared, TableKind};
 use smol_str::SmolStr;
 
+use super::table::Column;
 use super::template::About;
 use super::{Rule, value};
 use crate::check::{Check, Scan, SequenceCheck};
@@ -63,12 +64,13 @@ impl<T: Entity> RowCheck for Declares<T> {
         else {
             return Ok(Outcome::NotApplicable);
         };
-        let (row, now) = (seen.row()?, at.context.time);
+        let (row, now) = (seen.row()?, Some(at.context.time));
         let version = seen.version();
         let is_unreported = |column: &'static Declared| {
             value::is_unreported(column, row.cell(column), version.map(SmolStr::as_str))
         };
-        let value = |column: &'static Declared| {
+        let value = |column: Column| {
+            let column = column.of_reply()?;
             value::of(column, row.cell(column)).filter(|_| !is_unreported(column))
         };
         let applies = only.as_ref().map_or(Some(true), |only| only.holds(now, value));
@@ -78,7 +80,8 @@ impl<T: Entity> RowCheck for Declares<T> {
         match finding.holds(now, value) {
             Some(false) => Ok(Outcome::Ok),
             Some(true) if applies.is_some() => {
-                let cell = |column: &'static Declared| {
+                let cell = |column: Column| {
+                    let column = column.of_reply()?;
                     value::cell(column, row.cell(column)).filter(|_| !is_unreported(column))
                 };
                 let claim = wording.claim(About { subject: seen.subject(), cell: &cell });

@@ -1,12 +1,13 @@
 //! The value of a column in a sentence or in a command.
 
-use nats_hindsight_model::rows::{Cell, ColumnUnit, Declared};
+use nats_hindsight_model::rows::{Cell, ColumnUnit};
 
+use super::table::Column;
 use crate::report::{Amount, Phrase, Unit, rfc3339};
 use crate::words;
 
 /// Adds a value with its unit. Texts from the recording are names.
-pub(super) fn add(phrase: Phrase, column: &Declared, cell: Option<&Cell>) -> Phrase {
+pub(super) fn add(phrase: Phrase, column: Column, cell: Option<&Cell>) -> Phrase {
     let amount = |number: f64| unit(column).words(Amount(number));
     match cell {
         None | Some(Cell::Absent | Cell::Other) => phrase.text("(unknown)"),
@@ -44,7 +45,7 @@ pub(super) fn argument(cell: &Cell) -> Option<String> {
     }
 }
 
-const fn unit(column: &Declared) -> Unit {
+const fn unit(column: Column) -> Unit {
     match column.unit() {
         ColumnUnit::Count => Unit::Count,
         ColumnUnit::Bytes => Unit::Bytes,
@@ -58,7 +59,7 @@ mod tests {
     use nats_hindsight_model::rows::TableKind::{Consumers, Servers, Streams};
     use nats_hindsight_model::rows::tables::columns;
 
-    use super::{Unit, unit};
+    use super::{Column, Unit, unit};
 
     #[test]
     fn columns_have_their_units() {
@@ -73,7 +74,7 @@ mod tests {
         ] {
             for name in names.split(' ') {
                 let column = columns(table).iter().find(|one| one.name.eq_ignore_ascii_case(name));
-                assert_eq!(unit(column.unwrap()), wanted, "{name}");
+                assert_eq!(unit(Column::Reply(column.unwrap())), wanted, "{name}");
             }
         }
     }

@@ -145,6 +145,7 @@ mod tests {
     use proptest::test_runner::RngSeed;
 
     use super::*;
+    use crate::own::table::Table;
     use crate::report::{Claim, Invocation, Sentence, Subject, Verb};
 
     /// The sentence and the command of a step about a stream, or about its consumer `billing`.
@@ -158,7 +159,8 @@ mod tests {
             Subject::Consumer { account, account_id, domain, cluster, stream, consumer }
         };
         let about = About { subject: &subject, cell: &|_| Some(Cell::Unsigned(2048)) };
-        let (phrase, command) = Step::read(text, false, &mut Placeholders::of(table)).about(about);
+        let (phrase, command) =
+            Step::read(text, false, &mut Placeholders::of(Table::Replies(table))).about(about);
         let said = Claim::new(Verb::BE, "", phrase).steps_about(&Sentence::from("SUBJECT"));
         (said[0].to_string(), command.and_then(|command| command.about(&subject)))
     }

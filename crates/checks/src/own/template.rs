@@ -1,10 +1,10 @@
 //! The texts of a declaration, with placeholders for the names and columns of a row.
 
-use nats_hindsight_model::rows::tables::columns;
-use nats_hindsight_model::rows::{Cell, Declared, TableKind};
+use nats_hindsight_model::rows::{Cell, TableKind};
 use nats_hindsight_verdict::suggest;
 
 use super::shown;
+use super::table::{Column, Table};
 use crate::report::{Phrase, Subject};
 
 /// The row that a finding is about.
@@ -12,7 +12,7 @@ use crate::report::{Phrase, Subject};
 pub(super) struct About<'a> {
     pub(super) subject: &'a Subject,
     /// The value of a column, if it is known.
-    pub(super) cell: &'a dyn Fn(&'static Declared) -> Option<Cell>,
+    pub(super) cell: &'a dyn Fn(Column) -> Option<Cell>,
 }
 
 #[derive(Clone, Debug)]
@@ -22,14 +22,14 @@ pub(super) enum Part {
     Subject,
     /// A name of the subject, such as `{stream}`.
     Name(&'static str),
-    Column(&'static Declared),
+    Column(Column),
 }
 
 /// Reads the placeholders of one table, and remembers what it met.
 pub(super) struct Placeholders {
-    pub(super) table: TableKind,
+    pub(super) table: Table,
     /// The columns that the texts show.
-    pub(super) columns: Vec<&'static Declared>,
+    pub(super) columns: Vec<Column>,
     /// Whether a text has a placeholder other than `{}`.
     pub(super) has_named: bool,
     /// What is wrong with the first word in braces that is no placeholder. It stays text.
@@ -37,7 +37,7 @@ pub(super) struct Placeholders {
 }
 
 impl Placeholders {
-    pub(super) const fn of(table: TableKind) -> Self {
+    pub(super) const fn of(table: Table) -> Self {
         Self { table, columns: Vec::new(), has_named: false, unknown: None }
     }
 
@@ -67,7 +67,8 @@ impl Placeholders {
             return Some(Part::Subject);
         }
         let name = names(self.table).iter().find(|name| **name == key);
-        let column = columns(self.table).iter().find(|column| column.name.to_lowercase() == key);
+        let column =
+            self.table.columns().into_iter().find(|column| column.name().to_lowercase() == key);
         let part = match (name, column) {
             (Some(name), _) => Part::Name(name),
             (None, Some(column)) => {
@@ -85,7 +86,7 @@ impl Placeholders {
 
     fn refusal(&self, key: &str) -> String {
         let names = names(self.table);
-        let columns = columns(self.table).iter().map(|column| column.name.to_lowercase());
+        let columns = self.table.columns().into_iter().map(|column| column.name().to_lowercase());
         let all: Vec<String> = names.iter().map(|name| (*name).to_owned()).chain(columns).collect();
         let near = suggest::nearest(key, all.iter().map(|known| (known, known.as_str())));
         let near = near.map(|near| format!(" (did you mean `{{{near}}}`?)")).unwrap_or_default();
@@ -98,15 +99,17 @@ impl Placeholders {
 }
 
 /// The names that the subjects of a table have.
-const fn names(table: TableKind) -> &'static [&'static str] {
+const fn names(table: Table) -> &'static [&'static str] {
     match table {
-        TableKind::Streams => &["stream", "account", "account_id", "cluster", "domain"],
-        TableKind::Consumers => {
+        Table::Replies(TableKind::Streams) => {
+            &["stream", "account", "account_id", "cluster", "domain"]
+        }
+        Table::Replies(TableKind::Consumers) => {
             &["consumer", "stream", "account", "account_id", "cluster", "domain"]
         }
-        TableKind::AccountDetails => &["account", "account_id"],
-        TableKind::Leafs => &["leaf"],
-        TableKind::JetStream => &["domain"],
+        Table::Replies(TableKind::AccountDetails) => &["account", "account_id"],
+        Table::Replies(TableKind::Leafs) => &["leaf"],
+        Table::Replies(TableKind::JetStream) => &["domain"],
         _ => &["server", "cluster"],
     }
 }
@@ -125,7 +128,7 @@ impl Part {
                 other => Some(other.short_name().to_owned()),
             },
             Self::Name(key) => name(key),
-            Self::Column(column) => shown::argument(&(about.cell)(column)?),
+            Self::Column(column) => shown::argument(&(about.cell)(*column)?),
         }
     }
 }
@@ -156,7 +159,7 @@ pub(super) fn add(
                 Some(name) => phrase.name(name),
                 None => phrase.text("(none)"),
             },
-            Part::Column(column) => shown::add(phrase, column, (about.cell)(column).as_ref()),
+            Part::Column(column) => shown::add(phrase, *column, (about.cell)(*column).as_ref()),
         };
     }
     phrase

@@ -15,21 +15,28 @@ pub(super) fn of(column: &'static Declared, cell: &Cell) -> Option<Value> {
     match (column.of, cell) {
         (Type::Presence, cell) => Some(Value::Bool(*cell == Cell::Block)),
         (of, Cell::Absent) if column.absent == Absent::Zero && of != Type::Time => Some(sample(of)),
-        (_, Cell::Time(time)) => Some(moment(*time)),
         (Type::Time, Cell::Text(text)) => text.parse().ok().map(moment),
         (Type::Duration, Cell::Text(text)) => {
             span(text, &[]).map(|span| Value::Float(span.as_secs_f64() * NANOS))
         }
-        (_, Cell::Absent | Cell::Other | Cell::Block) => None,
-        (_, Cell::Unsigned(number)) => Some(Value::Float(*number as f64)),
-        (_, Cell::Signed(number)) => Some(Value::Float(*number as f64)),
-        (_, Cell::Float(number)) => Some(Value::Float(*number)),
-        (_, Cell::Flag(flag)) => Some(Value::Bool(*flag)),
-        (_, Cell::Text(text)) => Some(text.as_str().into()),
-        (_, Cell::Names(names)) => {
+        _ => plain(cell),
+    }
+}
+
+/// The value of a cell, whatever its column declares.
+pub(super) fn plain(cell: &Cell) -> Option<Value> {
+    match cell {
+        Cell::Time(time) => Some(moment(*time)),
+        Cell::Absent | Cell::Other | Cell::Block => None,
+        Cell::Unsigned(number) => Some(Value::Float(*number as f64)),
+        Cell::Signed(number) => Some(Value::Float(*number as f64)),
+        Cell::Float(number) => Some(Value::Float(*number)),
+        Cell::Flag(flag) => Some(Value::Bool(*flag)),
+        Cell::Text(text) => Some(text.as_str().into()),
+        Cell::Names(names) => {
             Some(Value::List(Arc::new(names.iter().map(|name| name.as_str().into()).collect())))
         }
-        (_, Cell::Labels(labels)) => {
+        Cell::Labels(labels) => {
             let all = labels.iter().map(|(name, text)| (name.to_string(), text.as_str().into()));
             Some(map(all))
         }

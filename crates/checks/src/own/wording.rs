@@ -1,8 +1,7 @@
 //! What a declared check says of a row, and the steps that it gives.
 
-use nats_hindsight_model::rows::{Declared, TableKind};
-
 use super::step::Step;
+use super::table::{Column, Table};
 use super::template::{self, About, Part, Placeholders};
 use super::{Declaration, Mistake};
 use crate::verdict::{Claim, Command, Phrase, Verb};
@@ -33,13 +32,13 @@ pub(super) struct Wording {
     what: Vec<Part>,
     steps: Vec<Step>,
     /// The columns that it shows.
-    pub(super) columns: Vec<&'static Declared>,
+    pub(super) columns: Vec<Column>,
     /// An unknown placeholder that stays text.
     pub(super) tolerated: Option<Mistake>,
 }
 
 impl Wording {
-    pub(super) fn read(declared: &Declaration, table: TableKind) -> Result<Self, Mistake> {
+    pub(super) fn read(declared: &Declaration, table: Table) -> Result<Self, Mistake> {
         let mistake = |field, why: String| Mistake { field, at: None, why };
         let rest = |word: &str| declared.says.strip_prefix(word)?.strip_prefix(' ');
         let said = VERBS.iter().find_map(|(word, verb)| Some((*verb, rest(word)?)));

@@ -12,6 +12,7 @@ use crate::value::{label, scalar};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Finding, Report};
 use nats_hindsight_analyzer::words::{began, ended, first_of, second_beside};
+use nats_hindsight_verdict::configured::CONFIG;
 
 /// Most rows of a table, and most pieces of evidence; the rest is in the JSON report.
 const ROWS: usize = 12;
@@ -52,7 +53,11 @@ pub(super) fn folded(page: &Page<'_>, finding: &Finding) -> Markup {
 pub(super) fn sources(finding: &Finding) -> String {
     let mut all: Vec<String> = Vec::new();
     for fact in &finding.evidence {
-        let source = format!("{} of {}", fact.endpoint.to_lowercase(), fact.source);
+        let source = if fact.endpoint == CONFIG {
+            fact.path.clone()
+        } else {
+            format!("{} of {}", fact.endpoint.to_lowercase(), fact.source)
+        };
         if !all.contains(&source) {
             all.push(source);
         }
@@ -100,7 +105,10 @@ fn evidence(page: &Page<'_>, finding: &Finding) -> Markup {
                 tr {
                     td { (plain::shown(&fact.name)) }
                     td { b { (value(&fact.name, &fact.value)) } }
-                    td { (plain::shown(&fact.endpoint)) " of " (name(&fact.source)) }
+                    td {
+                        @if fact.endpoint == CONFIG { "configuration" }
+                        @else { (plain::shown(&fact.endpoint)) " of " (name(&fact.source)) }
+                    }
                     td {
                         @if let Some(place) = &fact.where_ { (name(place)) }
                         @else { (second_beside(page.start(fact.epoch), page.system.end())) }

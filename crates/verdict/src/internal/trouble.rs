@@ -129,6 +129,12 @@ troubles! {
     PodAtRisk = "pod_at_risk": "Pods are set up to be killed or lost together.";
     Security = "security": "Access is less restricted than it should be.";
     Configuration = "configuration": "A setting is wrong or could be better.";
+    StartSetting = "start_setting": "The configuration of a server cannot be loaded or started.";
+    RouteSetting = "route_setting": "A setting prevents a route.";
+    GatewaySetting = "gateway_setting": "A setting prevents a gateway connection.";
+    LeafSetting = "leaf_setting": "A setting prevents a leaf node connection.";
+    LoginSetting = "login_setting": "A setting makes a server reject valid credentials.";
+    StoreSetting = "store_setting": "A setting puts the JetStream store where it does not last.";
     NoLimits = "no_limits": "A stream or an account can grow without limit.";
     StreamDesign = "stream_design": "A stream could be cheaper, faster or safer.";
     Idle = "idle": "An account, a stream or a consumer is not used.";

@@ -7,6 +7,11 @@ use crate::internal::{Relation, Trouble};
 )]
 use crate::internal::{Relation::*, Trouble::*};
 
+mod settings;
+
+#[doc(hidden)]
+pub use settings::{Observed, SETTINGS, setting_explains};
+
 /// Some classes of trouble can cause others, where their subjects are related in one way.
 pub struct Link {
     /// In the order in which they are preferred.
@@ -103,6 +108,13 @@ pub static LINKS: &[Link] = &[
     link(&[StreamEdit], Implicated, &[Sourcing]),
     link(&[MessagesLost], Implicated, &[StreamSize]),
     link(&[MessagesLost], Stream, &[ConsumerAhead]),
+    // A configuration file has a fault. `setting_explains` narrows these rows.
+    link(&[StartSetting], Affects, &[NotReady]),
+    link(&[RouteSetting], Affects, &[RouteMissing, ClientRejected, LoggedError]),
+    link(&[GatewaySetting], Affects, &[GatewayDown]),
+    link(&[LeafSetting], Affects, &[LeafDown]),
+    link(&[LoginSetting], Affects, &[ClientRejected]),
+    link(&[StoreSetting], Affects, &[StreamsLost]),
     // A limit is reached.
     link(&[StreamFull, StreamFilling], LimitedBy, &[Sourcing]),
     link(&[StreamFull, StreamFilling], Stream, &[MessagesMissed]),

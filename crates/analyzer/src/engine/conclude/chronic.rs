@@ -45,7 +45,8 @@ fn was_there(episode: &Episode, start_ms: i64) -> bool {
         && episode.onset.is_none()
         && episode.changes.first().is_some_and(|first| first.severity < episode.worst_severity());
     let was_there = is_first_look || always_repeats || episode.period().by <= start_ms;
-    was_there && !has_risen && clock.is_none() && !QUOTED.contains(&episode.trouble())
+    let is_timeless = QUOTED.contains(&episode.trouble()) || episode.is_from_file();
+    was_there && !has_risen && clock.is_none() && !is_timeless
 }
 
 fn goes_on(episode: &Episode) -> bool {

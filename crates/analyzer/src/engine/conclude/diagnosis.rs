@@ -71,8 +71,10 @@ impl<'a> Reader<'a> {
     }
 
     fn is_background(&self, at: usize) -> bool {
-        self.graph.nodes[at].is_serious()
-            && self.graph.chain(at).all(|up| self.graph.nodes[up].is_chronic)
+        let nodes = &self.graph.nodes;
+        nodes[at].is_serious()
+            && nodes[at].is_chronic
+            && self.graph.chain(at).all(|up| nodes[up].is_chronic || nodes[up].is_from_file())
     }
 
     fn root(&self, node: &Node<'_>) -> Root {

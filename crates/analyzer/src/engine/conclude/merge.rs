@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::check::Check;
 use crate::engine::episode::{Episode, Span, Target, millis};
 use crate::report::{Evidence, Subject};
 
@@ -29,6 +30,19 @@ pub(in crate::engine) struct Episodes {
 impl Episodes {
     pub(in crate::engine) fn all(&self) -> &[Episode] {
         &self.all
+    }
+
+    /// An episode of a check and subject that is not over, and has this kind or none.
+    pub(in crate::engine) fn open(
+        &self,
+        check: &Check,
+        subject: &Subject,
+        kind: &str,
+    ) -> Option<&Episode> {
+        let same = self.positions.get(check.code)?.get(subject)?;
+        same.iter().map(|at| &self.all[*at]).find(|it| {
+            it.span.closed.is_none() && ["", kind].contains(&it.circumstances().kind.as_str())
+        })
     }
 
     pub(super) fn into_all(self) -> Vec<Episode> {

@@ -1,6 +1,6 @@
 //! What linking needs of an episode or a trigger: its place in the system, and in time.
 
-use nats_hindsight_checks::causes::QUOTED;
+use nats_hindsight_checks::causes::{Observed, QUOTED, setting_explains};
 
 use crate::engine::episode::{Episode, Period, millis};
 use crate::engine::triggers::Trigger;
@@ -148,8 +148,30 @@ impl<'a> Node<'a> {
         }
     }
 
+    pub(super) fn is_from_file(&self) -> bool {
+        self.episode.is_some_and(Episode::is_from_file)
+    }
+
+    fn is_setting_behind(&self, effect: &Episode) -> bool {
+        let observed = Observed {
+            trouble: effect.trouble(),
+            kind: &effect.circumstances().kind,
+            evidence: &effect.evidence,
+            is_cured: effect.span.closed.is_some() && !effect.claim.is_event(),
+            was_good: effect.span.opened.last_good.is_some() && !effect.span.is_exact(),
+        };
+        setting_explains(self.trouble, &self.claim.circumstances().kind, &observed)
+    }
+
     /// Whether the times allow it to be the cause. With `within_ms`, the effect has to begin that soon after it.
     pub(super) fn may_cause(&self, effect: &Self, within_ms: Option<i64>) -> bool {
+        if effect.is_from_file() {
+            return false;
+        }
+        if self.is_from_file() {
+            return self.is_serious()
+                && effect.episode.is_some_and(|it| self.is_setting_behind(it));
+        }
         if QUOTED.contains(&effect.trouble) {
             return self.is_serious();
         }

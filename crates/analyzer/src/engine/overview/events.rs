@@ -7,6 +7,7 @@ use nats_hindsight_checks::causes::QUOTED;
 use nats_hindsight_model::order::{IntoMap as _, Order as _};
 
 use super::advice::{self, Asset, Passed};
+use super::files::is_from_file;
 use super::names::Names;
 use super::rows::{Alike, Row, Series, series};
 use crate::internal::{Relation, Role};
@@ -173,8 +174,8 @@ pub(super) fn event<'a>(
     })
 }
 
-/// The worst first; among equals what is new, what names its cause, what lasts, lost data, what had the most effects, and then what began last. The risks
-/// of a release come after all other warnings, and advice comes last, by its gain.
+/// The worst first; among equals what is new, what names its cause, what lasts, lost data, what had the most effects, and then what began last. Faults
+/// that only a file shows and the risks of a release come after all other warnings, and advice comes last, by its gain.
 fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>) -> impl Ord + use<> {
     let serious = || event.lines.iter().filter(|line| line.severity > Severity::Info);
     let newest = event.lines.iter().map(|line| line.since.epoch).max();
@@ -187,9 +188,10 @@ fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>) -> impl Ord + use<> {
     let all = || event.rows.iter().flatten().filter_map(|id| by_id.get(id.as_str()));
     let problems = || all().filter(|finding| finding.weight() > Severity::Info);
     let (severity, lasts) = weight(event);
-    let has_happened = problems().any(|finding| !finding.role.is_risk());
+    let is_fault = problems().any(|finding| !finding.role.is_risk());
+    let has_happened = problems().any(|finding| !finding.role.is_risk() && !is_from_file(finding));
     let is_new = if severity > Severity::Info {
-        problems().any(|finding| !finding.background)
+        problems().any(|finding| !(finding.background || (has_happened && is_from_file(finding))))
     } else {
         !advice && all().any(|finding| finding.root_cause.is_some())
     };
@@ -202,6 +204,7 @@ fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>) -> impl Ord + use<> {
     let weight = (
         has_happened,
         severity,
+        is_fault,
         is_new,
         specificity > Some(1),
         is_quoted,

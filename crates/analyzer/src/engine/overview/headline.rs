@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use super::caveat::{Caveat, joined};
 use super::events::{are_mild, is_advice};
 use super::told::{Told, lasts};
-use super::{logs, news, not_seen, pasted, since, totals};
+use super::{files, logs, news, not_seen, pasted, since, totals};
 use crate::report::{
     Certainty, Finding, Headline, Line, Mark, Sentence, Severity, Story, Subject, SystemReport,
     Unproven,
@@ -151,6 +151,15 @@ fn all_clear(report: &SystemReport) -> Sentence {
 fn without_findings(report: &SystemReport, of_input: &Caveat) -> Sentence {
     if !report.logs.is_empty() && report.lacks_state() && are_mild(&report.findings) {
         return logs::without_findings(report);
+    }
+    if files::has_only_files(report) && are_mild(&report.findings) {
+        let is_judged = report.checks.iter().any(|check| check.ok > 0);
+        return if is_judged {
+            "No problem was found in them."
+        } else {
+            "They show too little to judge."
+        }
+        .into();
     }
     if of_input.judged.is_empty() || !report.findings.is_empty() || !report.unproven.is_empty() {
         return Sentence::default();

@@ -7,12 +7,13 @@
 //! | `advice` | folds what could be better into a few rows, each with its gain |
 //! | `told`, `chain`, `since`, `impact` | make the clauses, the times and the impact of an event |
 //! | `story`, `sentence`, `news`, `plan`, `good` | tell the worst event with its steps, or what looks good |
-//! | `headline`, `caveat`, `pasted`, `unread`, `not_seen`, `logs`, `range`, `totals` | say what to know first, and what the input lacks |
+//! | `headline`, `caveat`, `pasted`, `unread`, `not_seen`, `logs`, `files`, `range`, `readiness`, `totals` | say what to know first, and what the input lacks |
 
 mod advice;
 mod caveat;
 mod chain;
 mod events;
+mod files;
 mod good;
 mod headline;
 mod histories;
@@ -24,6 +25,7 @@ mod not_seen;
 mod pasted;
 mod plan;
 mod range;
+mod readiness;
 mod rows;
 mod says;
 mod sentence;
@@ -58,4 +60,5 @@ pub(super) fn complete(report: &mut SystemReport, caveat: &Caveat, passed: &Pass
     report.diagnosis.root = news::root(&events);
     (report.story, report.headline) = (story, headline);
     range::limit_headline(report);
+    readiness::lead_headline(report);
 }

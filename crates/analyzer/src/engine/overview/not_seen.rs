@@ -20,6 +20,7 @@ pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence>
     all.extend(totals::selection(report).map(|checks| format!("only {checks} ran").into()));
     all.extend(logs::not_seen(report));
     all.extend(platform(report));
+    all.extend(report.sources.iter().flat_map(|source| source.gaps.clone()));
     if report.lacks_state() {
         return all;
     }

@@ -3,6 +3,7 @@
 use nats_hindsight_checks::causes::{QUOTED, how_to_revert};
 
 use super::caveat::Caveat;
+use super::files::{has_only_files, is_from_file};
 use super::news::leading_change;
 use super::says::subjects;
 use super::steps;
@@ -62,7 +63,7 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
         })
     });
     let is_told = events.iter().flat_map(Told::findings).any(|finding| caveat.names(finding));
-    if report.lacks_nats() || (!is_urgent && !is_told && !has_cause) {
+    if report.lacks_nats() || !(is_urgent || is_told || has_cause || has_only_files(report)) {
         all.extend(caveat.first_step());
     }
     if all.is_empty() {
@@ -99,6 +100,10 @@ fn first_steps(event: &Told<'_>, report: &SystemReport) -> Vec<Step> {
             clauses.iter().filter_map(|clause| step(event, &those(clause, goes_on), 0, end));
         steps.collect()
     };
+    // The line to correct is worth more than what a log can advise.
+    if !event.causes.is_empty() && event.origin().into_iter().all(is_from_file) {
+        return lasting(&event.causes);
+    }
     // A known cause is worth more than any search for one.
     let known = event.findings().find(|finding| finding.claim.has_cause()).filter(|it| {
         !event
@@ -170,7 +175,11 @@ fn further_steps(event: &Told<'_>, end: &str) -> Vec<Step> {
                 && it.explained_by.is_none()
                 && it.claim.circumstances().meaning.is_some())
     };
-    let lasting = event.clauses().map(|clause| those(clause, may_last));
+    let has_line = event.origin().into_iter().all(is_from_file);
+    let lasting = event
+        .clauses()
+        .filter(|it| !has_line || is_from_file(it.first()))
+        .map(|clause| those(clause, may_last));
     lasting.filter_map(|findings| step(event, &findings, 1, end)).take(1).collect()
 }
 

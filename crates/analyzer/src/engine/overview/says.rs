@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use nats_hindsight_verdict::configured::CONFIG;
 use nats_hindsight_verdict::platform::KUBERNETES;
 use nats_hindsight_verdict::quoted::TEXT;
 
@@ -41,6 +42,7 @@ pub(in crate::engine) fn put_into_words(
 pub(super) fn sources<'a>(facts: impl Iterator<Item = &'a Evidence>) -> Sentence {
     let named = |fact: &Evidence| match fact.endpoint.as_str() {
         TEXT => "a quoted error".to_owned(),
+        CONFIG => "the settings".to_owned(),
         LOG => "the log".to_owned(),
         KUBERNETES => "the Kubernetes objects".to_owned(),
         endpoint => endpoint.to_lowercase(),

@@ -2,6 +2,7 @@
 
 use nats_hindsight_checks::causes::{DELIBERATE, SYMPTOMS};
 
+use super::files::is_restated_by;
 use super::says::subjects;
 use super::told::{Clause, Told};
 use crate::internal::Trouble;
@@ -88,6 +89,11 @@ impl<'a> Told<'a> {
         let Some((first, rest)) = self.effects.split_first() else {
             return cause;
         };
+        if let [only] = self.causes.as_slice()
+            && is_restated_by(only.first(), first.first())
+        {
+            return cause;
+        }
         let one = cause.text(", so ").then(&first.short_after(&self.named_before()));
         let second = rest.first().filter(|second| second.severity == first.severity);
         let two = second.map(|second| one.clone().text(", and ").then(&second.short()));

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::caveat::joined;
+use super::files::is_from_file;
 use super::names::Names;
 use super::says::subjects;
 use super::told::{Told, lasts};
@@ -14,7 +15,15 @@ const TIMES: usize = 2;
 
 /// When an event began and ended. `end` is the time of the last epoch.
 pub(super) fn since(event: &Told<'_>, end: &str) -> Sentence {
-    if event.origin().iter().all(|finding| is_unknown(finding.opened.moment.when())) {
+    if event.findings().all(is_from_file) {
+        return Sentence::default();
+    }
+    let dated = if event.origin().into_iter().all(is_from_file) {
+        event.earliest()
+    } else {
+        event.origin()
+    };
+    if dated.iter().all(|finding| is_unknown(finding.opened.moment.when())) {
         return "unknown: the input does not say when it was made".into();
     }
     let began = event

@@ -1,5 +1,6 @@
 //! The steps of a finding with their commands. Once it is over, the step is to find its cause.
 
+use nats_hindsight_verdict::configured::CONFIG;
 use nats_hindsight_verdict::platform::KUBERNETES;
 
 use crate::internal::LOG;
@@ -36,7 +37,7 @@ fn is_past(finding: &Finding) -> bool {
 
 /// The table of `hindsight show` that has the state behind a past problem.
 fn table_that_shows(finding: &Finding) -> Option<&'static str> {
-    let is_reply = |fact: &Evidence| fact.endpoint != LOG && fact.endpoint != KUBERNETES;
+    let is_reply = |fact: &Evidence| ![LOG, KUBERNETES, CONFIG].contains(&fact.endpoint.as_str());
     if finding.worst_severity == Severity::Info
         || is_unknown(&finding.last_seen.time)
         || !finding.evidence.iter().any(is_reply)

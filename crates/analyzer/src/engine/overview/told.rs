@@ -7,6 +7,7 @@ use nats_hindsight_model::order::Order as _;
 
 use super::chain::Chains;
 use super::events::{is_advice, offline_servers, weight};
+use super::files::is_from_file;
 use super::names::{Names, rank};
 use super::says::{common_detail, subjects, with_detail};
 use crate::internal::Trouble;
@@ -220,7 +221,11 @@ impl<'a> Told<'a> {
     /// Whether all that is wrong in it was there all along.
     pub(super) fn is_background(&self) -> bool {
         self.severity > Severity::Info
-            && self.members.iter().all(|it| it.background || it.weight() == Severity::Info)
+            && !self.members.iter().all(|it| is_from_file(it) || it.weight() == Severity::Info)
+            && self
+                .members
+                .iter()
+                .all(|it| it.background || is_from_file(it) || it.weight() == Severity::Info)
     }
 
     /// The changes shortly before it that no link ties to it, the latest first.
@@ -241,7 +246,9 @@ impl<'a> Told<'a> {
     /// The findings that show when it began. A cause that was only seen later has begun with its first effect.
     pub(super) fn earliest(&self) -> Vec<&'a Finding> {
         let origin = self.origin();
-        let is_undated = |cause: &&Finding| matches!(cause.subject, Subject::Workload { .. });
+        let is_undated = |cause: &&Finding| {
+            matches!(cause.subject, Subject::Workload { .. }) || is_from_file(cause)
+        };
         let effects = self.effects.iter().filter(|clause| !is_undated(&clause.first()));
         match effects.min_by_key(|clause| clause.first().opened.moment.epoch) {
             Some(first) if origin.iter().all(is_undated) => first.findings.clone(),

@@ -41,8 +41,8 @@ pub fn near_misses(port: u16) -> Vec<Example> {
 fn examples(choice: usize, port: u16) -> Vec<Example> {
     let parts = include_str!("misconfigured.toml").split(['«', '»']);
     let text: String = parts.map(|part| part.split('|').nth(choice).unwrap_or(part)).collect();
-    let table: Table =
-        toml::from_str(&text.replace("PORT", &port.to_string())).expect("the table is valid");
+    let table: Table = toml::from_str(&text.replace("PORT", &port.to_string()))
+        .unwrap_or_else(|error| panic!("misconfigured.toml: {error}"));
     table.mistake
 }
 

@@ -135,6 +135,8 @@ pub(crate) struct Entries<T: Entity> {
     pub(super) summaries: ClusterSummaries,
     /// Of each entry, once a check has asked for it.
     pub(super) incarnations: Vec<OnceLock<Incarnation>>,
+    /// The equal subject of an earlier epoch, once a check has compared the two.
+    pub(super) earlier: Vec<OnceLock<Arc<Subject>>>,
     /// Their subjects.
     pub(super) subjects: Subjects,
     /// The servers that may have further subjects and did not tell their rows, and why.
@@ -167,7 +169,18 @@ impl<T: Entity> Entries<T> {
         let incomplete = !is_told || !silent.is_empty();
         let summaries = ClusterSummaries::default();
         let (incarnations, untold) = (vec![OnceLock::new(); all.len()], T::untold(view));
-        Self { all, summaries, incarnations, subjects, silent, incomplete, untold, attendance }
+        let earlier = vec![OnceLock::new(); all.len()];
+        Self {
+            all,
+            summaries,
+            incarnations,
+            earlier,
+            subjects,
+            silent,
+            incomplete,
+            untold,
+            attendance,
+        }
     }
 
     /// Streams or consumers for a check that also declares other endpoints. With only those of the checks on streams,

@@ -130,6 +130,16 @@ impl<C: RowCheck> Follow for Rows<C> {
     }
 }
 
+/// Checks remember the same copy of a subject, so only the first one has to compare its names.
+fn is_same<T: Entity>(earlier: &Arc<Subject>, seen: &Seen<'_, T>) -> bool {
+    let known = &seen.entries.earlier[seen.at];
+    let is_same = earlier == known.get().unwrap_or(seen.subject());
+    if is_same {
+        known.get_or_init(|| Arc::clone(earlier));
+    }
+    is_same
+}
+
 /// Says of the servers that hide some subjects that these are not known.
 fn report_hidden<T: Entity>(entries: &Entries<T>, out: &mut Judging<'_>) {
     for (server, reason) in &entries.silent {
@@ -152,7 +162,7 @@ impl<T: Entity> Rule<T> {
             T::report_names(&seen, out);
             let (key, known) = loop {
                 match before.peek() {
-                    Some((earlier, _)) if earlier == subject => break before.next().unzip(),
+                    Some((earlier, _)) if is_same(earlier, &seen) => break before.next().unzip(),
                     Some((earlier, _)) if earlier < subject => lost.extend(before.next()),
                     _ => break (None, None),
                 }

@@ -10,6 +10,8 @@ use super::GoroutineState;
 use super::version::is_release;
 
 const MODULE: &str = "github.com/nats-io/nats-server/v2";
+/// What stands for the module in a server that was built in a GOPATH.
+const REPOSITORY: &str = "github.com/nats-io/nats-server";
 const DATA_RACE: &str = "WARNING: DATA RACE";
 
 /// Most bytes of a symbol, and of the path of a source file within the module.
@@ -69,7 +71,7 @@ impl StackLine {
         if text == DATA_RACE {
             return Some(Self::DataRace);
         }
-        let is_creator = text.starts_with("created by ") && text.contains(MODULE);
+        let is_creator = text.starts_with("created by ") && text.contains(REPOSITORY);
         if is_creator || (text.starts_with("Goroutine ") && text.ends_with(") created at:")) {
             return Some(Self::CreatedBy);
         }
@@ -135,7 +137,8 @@ fn sample(text: &str) -> Option<StackLine> {
 }
 
 fn of_server(text: &str) -> Option<StackLine> {
-    let rest = behind(text, MODULE)?;
+    let rest = behind(text, MODULE)
+        .or_else(|| behind(text, REPOSITORY).filter(|it| it.starts_with("/server")))?;
     let (version, rest) = rest.split_once('/')?;
     let word = rest.split_whitespace().next()?;
     if let Some((_, number)) = word.split_once(".go:") {

@@ -38,6 +38,12 @@ fn a_closure_has_the_name_of_its_function() {
 }
 
 #[test]
+fn a_frame_needs_no_major_version_in_its_path() {
+    let frame = StackLine::parse("github.com/nats-io/nats-server/server.(*raft).run(0xc0001)");
+    assert_eq!(frame, Some(StackLine::Frame("server.(*raft).run".into())));
+}
+
+#[test]
 fn imports_types_and_client_names_are_no_frames() {
     for text in ["import \"$\"", "cannot use $.Options as a value", "\"name\": \"$.f(0x1)\""] {
         assert_eq!(StackLine::parse(&text.replace('$', SERVER)), None, "{text}");

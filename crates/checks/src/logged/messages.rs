@@ -221,11 +221,16 @@ impl Lines<'_> {
     }
 
     fn extent(&self) -> Phrase {
-        let assets: BTreeSet<_> = self.bursts.iter().map(|burst| &burst.about).collect();
+        let assets: BTreeSet<_> = self
+            .bursts
+            .iter()
+            .map(|it| (&it.about.account, &it.about.stream, &it.about.consumer))
+            .filter(|(_, stream, _)| !stream.is_empty())
+            .collect();
         let lines = quantity(self.count(), "line", "lines");
         match (self.count(), assets.len()) {
             (1, _) => Phrase::default(),
-            (_, 1) => lines.into(),
+            (_, 0 | 1) => lines.into(),
             (_, assets) => format!("{lines} about {assets} streams or consumers").into(),
         }
     }

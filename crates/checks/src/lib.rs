@@ -4,6 +4,7 @@
 //! A check depends on nothing but the model and the language of verdicts: it cannot reach the engine.
 
 mod blanks;
+mod configured;
 mod disagreement;
 mod evidence;
 mod explained;
@@ -12,6 +13,7 @@ mod logged;
 mod quoted;
 mod services;
 mod subjects;
+mod upgrade;
 
 pub mod accounts;
 #[doc(hidden)]
@@ -36,8 +38,14 @@ pub mod skew;
 pub mod user;
 
 #[doc(hidden)]
+pub use configured::effects::state_effects;
+#[doc(hidden)]
+pub use configured::lines::with_lines;
+#[doc(hidden)]
 pub use logged::kit::{asset as logged_asset, seat as logged_server};
 use nats_hindsight_verdict::{check, internal, releases, report, settings, verdict, words};
+#[doc(hidden)]
+pub use upgrade::readiness::readiness;
 
 use crate::check::Check;
 
@@ -55,9 +63,11 @@ pub const FAMILIES: &[&[&Check]] = &[
     optimisation::CHECKS,
     platform::CHECKS,
     quoted::CHECKS,
+    configured::CHECKS,
     release::CHECKS,
     server::CHECKS,
     service::CHECKS,
     skew::CHECKS,
+    upgrade::CHECKS,
     user::CHECKS,
 ];

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use jiff::Timestamp;
+use nats_hindsight_analyzer::Analysis;
 use nats_hindsight_analyzer::engine::{self, Options};
 use nats_hindsight_analyzer::words::first_of;
 use nats_hindsight_model::intake::{EpochIndex, Intake};
@@ -88,10 +89,11 @@ impl Selection {
         Question { selection: self, bounds: self.bounds(at), needed }
     }
 
-    /// Removes the epochs and logs of other systems, and returns the selected time range.
+    /// Removes the epochs, logs and configurations of other systems, and returns the selected time range.
     pub(crate) fn keep_system(&self, intake: &mut Intake) -> Result<Range, CliError> {
         let range = self.range(intake)?;
         if let Some(epochs) = self.epochs_of_system(intake)? {
+            self.keep_configurations(intake)?;
             let logs = engine::logs(intake, None)?;
             let scenes =
                 logs.iter().filter(|logs| self.includes(&logs.label)).flat_map(|logs| &logs.scenes);
@@ -102,6 +104,23 @@ impl Selection {
             intake.epochs.retain(|_| is_kept.next() == Some(true));
         }
         Ok(range)
+    }
+
+    /// A run without checks shows which system each configuration belongs to.
+    fn keep_configurations(&self, intake: &mut Intake) -> Result<(), CliError> {
+        if intake.configurations().is_empty() {
+            return Ok(());
+        }
+        let report = Analysis::from(Options { checks: Vec::new(), ..Options::default() })
+            .outcome(intake)?
+            .report;
+        let sources = report
+            .systems
+            .into_iter()
+            .filter(|it| self.includes(&it.system))
+            .flat_map(|it| it.sources);
+        intake.retain_configurations(&sources.flat_map(|it| it.configurations).collect::<Vec<_>>());
+        Ok(())
     }
 
     /// Removes all epochs that are not selected.

@@ -95,6 +95,31 @@ fn files_are_known_by_content() {
 }
 
 #[test]
+fn the_source_of_a_config_map_is_no_further_server() {
+    let source = "# kept beside the manifests\nserver_name: $POD\nport: 4222\n";
+    assert_eq!(
+        labels(&[("map.yaml", CONFIG_MAP), ("set.yaml", WORKLOAD), ("nats.conf", source)]),
+        ["bus"]
+    );
+}
+
+#[test]
+fn damaged_yaml_is_named() {
+    let reading =
+        encoded(&[("compose.yml", "services:\n\tbus:\n\t\timage: nats\n")], Encoding::Plain);
+    assert!(matches!(reading.roles["compose.yml"], Role::UnreadableYaml(Some(1 | 2))));
+}
+
+#[test]
+fn a_reference_of_another_program_is_a_placeholder() {
+    let server = only(&[(
+        "a.conf",
+        &format!("{FILE}authorization {{ token: \"${{vault://bus/token}}\" }}\n"),
+    )]);
+    assert_eq!((server.flaws.len(), server.holes[0].kind), (0, HoleKind::Placeholder));
+}
+
+#[test]
 fn files_of_other_programs_are_no_servers() {
     for file in [
         ("nats.conf", "stream {\n server {\n  listen 4222;\n  server_name a;\n }\n}\n"),

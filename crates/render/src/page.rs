@@ -47,6 +47,9 @@ fn facts(check: &Check) -> Vec<(&'static str, String)> {
     let scan = match check.scan {
         _ if check.platform_rule().is_some() => "Kubernetes objects",
         _ if check.error_rule().is_some() => "the errors that texts quote",
+        _ if check.config_rule().is_some() && !check.reads_epochs() => {
+            "the configuration of servers"
+        }
         _ if check.reads_only_logs() => "the lines of server logs",
         Scan::Epoch(_) => "each epoch by itself",
         Scan::Follow(_) => "the sequence of epochs; a single epoch shows only part of it",

@@ -9,6 +9,7 @@ use nats_hindsight_model::logs::Scene;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_snapshot::{Endpoint, Endpoints};
 
+use crate::configured::ConfigRule;
 use crate::internal::{Profile, Role, Trouble};
 use crate::platform::PlatformRule;
 use crate::quoted::ErrorRule;
@@ -147,9 +148,22 @@ impl Check {
         }
     }
 
+    /// How it judges the configuration of servers, if it does.
+    #[doc(hidden)]
+    pub fn config_rule(&self) -> Option<ConfigRule> {
+        match &self.scan {
+            Scan::Follow(follow) => follow.configuration,
+            Scan::Epoch(_) => None,
+        }
+    }
+
     /// Whether it judges epochs, and not only logs, quoted errors or Kubernetes objects.
     pub fn reads_epochs(&self) -> bool {
-        !self.reads_only_logs() && self.platform_rule().is_none() && self.error_rule().is_none()
+        let is_of_files = self.required.is_empty() && self.config_rule().is_some();
+        !is_of_files
+            && !self.reads_only_logs()
+            && self.platform_rule().is_none()
+            && self.error_rule().is_none()
     }
 
     /// The kinds of its subjects, each with the endpoints it requires.
@@ -193,6 +207,7 @@ impl Scan {
             logs: None,
             platform: None,
             errors: None,
+            configuration: None,
             profile: Profile::PLAIN,
         })
     }
@@ -270,6 +285,24 @@ impl Scan {
     pub const fn only_errors(rule: ErrorRule) -> Self {
         let Self::Follow(follow) = Self::follow::<NoEpochs>() else { unreachable!() };
         Self::Follow(SequenceCheck { errors: Some(rule), ..follow })
+    }
+
+    /// The same check also judges the configuration of servers.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn and_configuration(self, rule: ConfigRule) -> Self {
+        let Self::Follow(follow) = self else { panic!("only a `Follow` check can judge files") };
+        Self::Follow(SequenceCheck { configuration: Some(rule), ..follow })
+    }
+
+    /// A check that judges no epochs. It may read these columns of the last one.
+    #[doc(hidden)]
+    pub const fn only_configuration(
+        rule: ConfigRule,
+        columns: &'static [&'static Declared],
+    ) -> Self {
+        let Self::Follow(follow) = Self::follow::<NoEpochs>() else { unreachable!() };
+        Self::Follow(SequenceCheck { columns, ..follow }).and_configuration(rule)
     }
 
     /// For a check that judges Kubernetes workloads.
@@ -357,6 +390,8 @@ pub struct SequenceCheck {
     pub platform: Option<PlatformRule>,
     #[doc(hidden)]
     pub errors: Option<ErrorRule>,
+    #[doc(hidden)]
+    pub configuration: Option<ConfigRule>,
     #[doc(hidden)]
     pub profile: Profile,
 }

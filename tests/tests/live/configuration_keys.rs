@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use nats_hindsight_conf::key_samples;
+use nats_hindsight_model::conf::key_samples;
 use nats_hindsight_testkit::{V2_15, server_binary};
 
 /// How the server refuses a key or a type. Samples may fail for other reasons, such as an invalid nkey.

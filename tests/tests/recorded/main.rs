@@ -16,6 +16,7 @@ mod changes;
 mod check_smoke;
 mod cli_commands;
 mod columns;
+mod configured;
 mod consumers_of_formats;
 mod crowds;
 mod cut_tickets;

@@ -3,14 +3,16 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
+use nats_hindsight_model::intake::UNKNOWN_TIME;
 use nats_hindsight_verdict::internal::{Circumstances, Trouble};
 use serde_json::Value;
 
 use crate::check::Check;
 use crate::report::{
-    Change, Closed, Evidence, Gap, Measure, Moment, Opened, Severity, Subject, VerdictRun,
+    Change, Closed, EpochRow, Evidence, Gap, Measure, Moment, Opened, Severity, Subject,
+    VerdictRun, digest, fingerprint, rfc3339,
 };
-use crate::verdict::Claim;
+use crate::verdict::{Claim, UNKNOWN};
 
 /// A time of a report in milliseconds since 1970.
 pub(super) fn millis(time: &str) -> i64 {
@@ -182,8 +184,33 @@ impl Episode {
         }
     }
 
+    /// An episode from evidence without a time, which counts for the last epoch. `key` tells it from others about its subject.
+    pub(super) fn timeless(
+        check: &'static Check,
+        subject: Subject,
+        severity: Severity,
+        claim: Claim,
+        key: &str,
+        last: &EpochRow,
+    ) -> Self {
+        let epoch = last.index;
+        let moment = Moment { epoch, time: last.time.clone(), at: Some(rfc3339(UNKNOWN_TIME)) };
+        let earlier = epoch.checked_sub(1).map(|last| VerdictRun(0, last, UNKNOWN));
+        Self {
+            id: digest(&[&fingerprint(check.code, &subject), key]),
+            verdicts: earlier.into_iter().chain([VerdictRun(epoch, epoch, "finding")]).collect(),
+            ..Self::new(check, subject, Span::at(moment), severity, claim)
+        }
+    }
+
     pub(super) const fn circumstances(&self) -> &Circumstances {
         self.claim.circumstances()
+    }
+
+    /// Whether only a configuration shows it, so that it has no time.
+    pub(super) fn is_from_file(&self) -> bool {
+        self.check.config_rule().is_some()
+            && self.span.opened.moment.at.as_deref().is_some_and(crate::words::is_unknown)
     }
 
     pub(super) fn trouble(&self) -> Trouble {

@@ -13,6 +13,7 @@ use nats_hindsight_model::rows::Layout;
 use nats_hindsight_model::systems::System;
 use rayon::ThreadPool;
 
+use super::configured::{self, Configurations};
 use super::figures::{Sampler, shared_columns};
 use super::logs::slices;
 use super::observe::observe;
@@ -44,13 +45,14 @@ pub(super) struct Job<'a> {
     pub(super) progress: &'a Progress<'a>,
     /// Made once the first system is judged: the list of inputs waits for their digests.
     pub(super) unread: &'a OnceLock<Unread>,
+    pub(super) configurations: OnceLock<Configurations<'a>>,
     /// The logs of all systems. They travel with the inputs, so they wait too.
     pub(super) logs: &'a (dyn Fn() -> &'a [SystemLogs] + Sync),
     /// Whether the input has exactly one system, so that quoted errors can only be about that.
     pub(super) has_one_system: &'a (dyn Fn() -> bool + Sync),
 }
 
-impl Job<'_> {
+impl<'a> Job<'a> {
     /// Judges the first `count` epochs of one system. `done` counts the epochs of all systems.
     pub(super) fn judge(
         &self,
@@ -75,6 +77,8 @@ impl Job<'_> {
             logs: (self.logs)().iter().find(|logs| logs.label == system.label),
             workloads: workloads.as_ref(),
             errors: self.errors(),
+            configurations: self.configurations(),
+            takes_leftovers: (self.has_one_system)(),
             unread: self.unread.get_or_init(|| Unread::of(self.intake)),
         };
         // The threads of the pool have the memory that the epochs left free.
@@ -152,16 +156,25 @@ impl Job<'_> {
         )
     }
 
-    /// Judges the quoted errors by themselves, if there are any and they belong to no system.
-    pub(super) fn judge_errors(&self) -> Option<Judged> {
+    /// Judges the configurations and quoted errors that belong to no system, if there are any.
+    pub(super) fn judge_leftovers(&self) -> Option<Judged> {
         // Trouble that the tool states needs a headline too, even if the input has nothing else.
         let is_only_trouble = self.intake.epochs.is_empty()
             && !self.intake.has_logs()
             && self.intake.problems.iter().any(|problem| problem.kind == REPORTED_TROUBLE);
-        if (self.has_one_system)() || (self.intake.quoted_errors().is_empty() && !is_only_trouble) {
+        let has_files = self.configurations().has_leftovers();
+        if (self.has_one_system)()
+            || (self.intake.quoted_errors().is_empty() && !is_only_trouble && !has_files)
+        {
             return None;
         }
-        Some(self.without_epochs((quoted::LABEL, vec![quoted::moment()]), None, None))
+        let label = if has_files { configured::LABEL } else { quoted::LABEL };
+        Some(self.without_epochs((label, vec![quoted::moment(label)]), None, None))
+    }
+
+    fn configurations(&self) -> &Configurations<'a> {
+        self.configurations
+            .get_or_init(|| Configurations::new(self.intake.configurations(), self.request.target))
     }
 
     fn errors(&self) -> Vec<TextErrors<'_>> {
@@ -177,17 +190,16 @@ impl Job<'_> {
         let unread = self.unread.get_or_init(|| Unread::of(self.intake));
         let timeline =
             Timeline::new(label.to_owned(), self.checks, self.options, self.request, Vec::new());
+        let takes_leftovers = (self.has_one_system)() || (logs.is_none() && workloads.is_none());
         timeline.finish(&SystemEvidence {
             label,
             rows,
             recorded: Vec::new(),
             logs,
             workloads,
-            errors: if logs.is_none() && workloads.is_none() {
-                self.intake.quoted_errors()
-            } else {
-                self.errors()
-            },
+            errors: if takes_leftovers { self.intake.quoted_errors() } else { Vec::new() },
+            configurations: self.configurations(),
+            takes_leftovers,
             unread,
         })
     }

@@ -14,7 +14,7 @@
 //! | `fold` | turns verdicts into intervals, by the `numbers` of their subjects |
 //! | `measures`, `thinned` | keep the numbers that checks measure, for curves |
 //! | `figures` | keeps what the overview, the topology and the tables show of the system |
-//! | `epochs`, `logs`, `platform`, `quoted` | are the sources of evidence: each says what it shows as `episode`s |
+//! | `epochs`, `logs`, `platform`, `configured`, `quoted` | are the sources of evidence: each says what it shows as `episode`s |
 //! | `triggers` | notes what happened without being a fault: edits, rollouts, surges, cut links and planned work |
 //! | `conclude` | merges these, applies the configuration, links causes, and writes the findings |
 //! | `report`, `overview` | make the report of a system, with its headline and its story |
@@ -25,6 +25,7 @@
 mod by_subject;
 mod collector_gaps;
 mod conclude;
+mod configured;
 mod coverage;
 mod display;
 mod episode;
@@ -250,6 +251,7 @@ fn each_judged(
         pool: &pool,
         progress,
         unread: &unread,
+        configurations: OnceLock::new(),
         logs: &|| &joined().0,
         has_one_system: &has_one_system,
     };
@@ -264,7 +266,8 @@ fn each_judged(
         alone().enumerate().map(|(at, logs)| job.judge_logs(logs, at == 0 && systems.is_empty()));
     let view = intake.platform().filter(|_| systems.is_empty() && logs.is_empty());
     let of_objects = view.map(|view| job.judge_platform(view));
-    if of_logs.chain(of_objects).chain(job.judge_errors()).try_for_each(each).is_break() {
+    let leftovers = std::iter::once_with(|| job.judge_leftovers()).flatten();
+    if of_logs.chain(of_objects).chain(leftovers).try_for_each(each).is_break() {
         return Err(EngineError::Stopped);
     }
     let of_inputs =
@@ -279,7 +282,8 @@ pub struct Outcome {
     pub report: Report,
     /// What changed between epochs, by the label of the system.
     pub changes: BTreeMap<String, Vec<DatedChange>>,
-    verdicts: Vec<VerdictRow>,
+    /// Every verdict, unsorted, if the options keep them.
+    pub verdicts: Vec<VerdictRow>,
 }
 
 pub(crate) fn run(

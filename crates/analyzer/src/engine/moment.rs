@@ -60,6 +60,7 @@ pub fn first_epochs(
         checks: &options.selected(),
         pool: &pool(options.threads)?,
         progress,
+        configurations: OnceLock::new(),
         unread: &OnceLock::new(),
         logs: &|| &logs,
         // A quoted error has no time, so it is no part of an earlier moment.

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::order::Order as _;
+use nats_hindsight_verdict::configured::Release;
 
 use super::stopwatch::Stopwatch;
 use crate::check::Check;
@@ -29,6 +30,7 @@ pub(crate) enum Extent {
 pub(crate) struct Request {
     pub(crate) extent: Extent,
     pub(crate) lists_changes: bool,
+    pub(crate) target: Option<Release>,
     pub(crate) stopwatch: Stopwatch,
 }
 
@@ -84,6 +86,11 @@ impl Options {
     /// The checks that judge quoted errors, in the same order.
     pub(super) fn selected_for_errors(&self) -> Vec<&'static Check> {
         self.enabled().into_iter().filter(|check| check.error_rule().is_some()).collect()
+    }
+
+    /// The checks that judge the configuration of servers, in the same order.
+    pub(super) fn selected_for_configuration(&self) -> Vec<&'static Check> {
+        self.enabled().into_iter().filter(|check| check.config_rule().is_some()).collect()
     }
 
     fn enabled(&self) -> Vec<&'static Check> {

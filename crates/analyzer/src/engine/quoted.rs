@@ -6,26 +6,25 @@ use nats_hindsight_model::intake::{TextErrors, UNKNOWN_TIME};
 use nats_hindsight_verdict::quoted::{ErrorFinding, OtherFinding, State};
 
 use super::conclude::{Context, Episodes, Source};
-use super::episode::{Episode, Span};
+use super::episode::Episode;
 use super::fold::Fold;
 use crate::check::Check;
 use crate::report::{
-    CheckTotals, EpochRow, Evidence, Moment, Sentence, Severity, SourceCoverage, SystemReport,
-    VerdictRun, digest, fingerprint, rfc3339,
+    CheckTotals, EpochRow, Evidence, Sentence, Severity, SourceCoverage, SystemReport, digest,
+    rfc3339,
 };
-use crate::verdict::UNKNOWN;
 
 /// The label under which errors are reported unless the input has exactly one system.
 pub(super) const LABEL: &str = "errors";
 
-/// What stands for the epoch of errors alone.
-pub(super) fn moment() -> EpochRow {
+/// What stands for the epoch of evidence without any time.
+pub(super) fn moment(label: &str) -> EpochRow {
     EpochRow {
         index: 0,
-        uuid: digest(&[LABEL]),
+        uuid: digest(&[label]),
         time: rfc3339(UNKNOWN_TIME),
         time_unknown: true,
-        from: Some(LABEL.to_owned()),
+        from: Some(label.to_owned()),
         collector: String::new(),
         complete: false,
         digest: String::new(),
@@ -36,35 +35,28 @@ pub(super) struct Errors<'a> {
     texts: &'a [TextErrors<'a>],
     checks: Vec<&'static Check>,
     state: State,
-    moment: Moment,
+    last: &'a EpochRow,
     totals: Vec<CheckTotals>,
 }
 
 impl<'a> Errors<'a> {
-    pub(super) fn new(texts: &'a [TextErrors<'a>], last: &EpochRow, fold: &Fold<'_>) -> Self {
+    pub(super) fn new(texts: &'a [TextErrors<'a>], last: &'a EpochRow, fold: &Fold<'_>) -> Self {
         Self {
             texts,
             checks: fold.options.selected_for_errors(),
             state: fold.figures.state(),
-            moment: Moment {
-                epoch: last.index,
-                time: last.time.clone(),
-                at: Some(rfc3339(UNKNOWN_TIME)),
-            },
+            last,
             totals: Vec::new(),
         }
     }
 
     fn episode(&self, check: &'static Check, found: ErrorFinding) -> Episode {
         let ErrorFinding { key, subject, severity, claim, details, evidence } = found;
-        let epoch = self.moment.epoch;
-        let earlier = epoch.checked_sub(1).map(|last| VerdictRun(0, last, UNKNOWN));
+        let epoch = self.last.index;
         Episode {
-            id: digest(&[&fingerprint(check.code, &subject), &key]),
             details,
             evidence: evidence.into_iter().map(|fact| Evidence { epoch, ..fact }).collect(),
-            verdicts: earlier.into_iter().chain([VerdictRun(epoch, epoch, "finding")]).collect(),
-            ..Episode::new(check, subject, Span::at(self.moment.clone()), severity, claim)
+            ..Episode::timeless(check, subject, severity, claim, &key, self.last)
         }
     }
 }

@@ -8,6 +8,7 @@ use nats_hindsight_model::order::Order as _;
 use nats_hindsight_model::platform::Joined;
 
 use super::conclude::{Context, Source, conclude};
+use super::configured::{Configurations, Files};
 use super::display::{show_name, show_names};
 use super::epochs::Epochs;
 use super::fold::Fold;
@@ -35,6 +36,9 @@ pub(super) struct SystemEvidence<'a> {
     pub(super) logs: Option<&'a SystemLogs>,
     pub(super) workloads: Option<&'a Joined>,
     pub(super) errors: Vec<TextErrors<'a>>,
+    pub(super) configurations: &'a Configurations<'a>,
+    /// Whether configurations that belong to no running server are judged with it.
+    pub(super) takes_leftovers: bool,
     pub(super) unread: &'a Unread,
 }
 
@@ -55,18 +59,7 @@ impl Fold<'_> {
         let uuid = |at: usize| epochs.get(at).map(|row| row.uuid.as_str());
         let mut episodes = self.episodes(&Epochs { count: epochs.len(), uuid: &uuid });
         places::complete(&mut episodes, &evidence.recorded);
-        let mut sources: Vec<Box<dyn Source>> = Vec::new();
-        if let Some(logs) = logs {
-            sources.push(Box::new(logs));
-        }
-        if let Some(workloads) = evidence.workloads {
-            sources.push(Box::new(Objects::new(workloads, epochs, self.options)));
-        }
-        if let Some(last) = epochs.last()
-            && !evidence.errors.is_empty()
-        {
-            sources.push(Box::new(Errors::new(&evidence.errors, last, self)));
-        }
+        let mut sources = self.sources(evidence, logs);
         let conclusion = conclude(episodes, &mut sources, &context);
 
         let mut report = SystemReport {
@@ -104,6 +97,30 @@ impl Fold<'_> {
             );
         }
         report
+    }
+
+    /// The evidence besides epochs. Each source knows the episodes of those before it.
+    fn sources<'a>(
+        &'a self,
+        evidence: &'a SystemEvidence<'a>,
+        logs: Option<Logs<'a>>,
+    ) -> Vec<Box<dyn Source + 'a>> {
+        let mut sources: Vec<Box<dyn Source>> = Vec::new();
+        if let Some(logs) = logs {
+            sources.push(Box::new(logs));
+        }
+        if let Some(workloads) = evidence.workloads {
+            sources.push(Box::new(Objects::new(workloads, &evidence.rows, self.options)));
+        }
+        if let Some(files) = Files::of(evidence, self.options) {
+            sources.push(Box::new(files));
+        }
+        if let Some(last) = evidence.rows.last()
+            && !evidence.errors.is_empty()
+        {
+            sources.push(Box::new(Errors::new(&evidence.errors, last, self)));
+        }
+        sources
     }
 
     pub(super) fn context<'a>(

@@ -68,6 +68,8 @@ pub enum Encoding {
 pub enum Role {
     /// Values of a chart before 1.0, or of another chart for NATS.
     OtherChart,
+    /// YAML about NATS that is damaged near this line, or else exceeds a limit.
+    UnreadableYaml(Option<usize>),
     CommandLine,
     Pasted,
     Included,
@@ -84,6 +86,14 @@ pub struct Reading {
     pub servers: Vec<ServerConfig>,
     /// By the name of the input. Those without configuration are left out.
     pub roles: BTreeMap<String, Role>,
+}
+
+/// A template is not expected to be YAML, and Kubernetes objects have a reader that reports their damage.
+fn is_unreadable_yaml(name: &str, text: &str) -> bool {
+    paths::has_extension(name, &["yaml", "yml"])
+        && ["nats", "jetstream"].iter().any(|word| text.contains(word))
+        && !["{{", "apiVersion"].iter().any(|word| text.contains(word))
+        && yaml::parse(text, &sections::place(name, 0)).is_none()
 }
 
 /// Reads the configuration in some files. `load` is only asked for the names in `inputs`.
@@ -107,7 +117,11 @@ pub fn read(inputs: &[Input<'_>], load: &dyn Fn(&str) -> Option<Content>) -> Rea
             files.note(name, Role::BeyondLimit);
             continue;
         }
-        for section in sections::split(name, &content.text) {
+        let sections = sections::split(name, &content.text);
+        if sections.is_empty() && is_unreadable_yaml(name, &content.text) {
+            files.note(name, Role::UnreadableYaml(yaml::damaged_line(&content.text)));
+        }
+        for section in sections {
             if let Section::Document { lines, is_elided: true, .. } = &section {
                 excerpts.push(sections::place(name, lines.start)..sections::place(name, lines.end));
             }

@@ -166,12 +166,19 @@ impl<'a> Servers<'a> {
         // Included files come last, and are still unused then only if they form a cycle.
         let mut candidates: Vec<&File> = files.candidates().collect();
         candidates.sort_by_key(|it| (included.contains(&it.text.name), !it.has_identity));
+        let launched = self.found.len();
         for file in candidates {
             if !self.used.contains(&file.text.name) && self.has_room(&file.place) {
                 let launch =
                     Launch { place: file.place.clone(), form: file.form, ..Launch::default() };
                 let server = self.read(&launch, Some(file), false);
-                self.push(server, &launch);
+                // The file that a ConfigMap was made from is no further server, and it lacks the flags of the workload.
+                let is_source = |it: &ServerConfig| {
+                    it.form == Form::Kubernetes && it.digest.is_some() && it.digest == server.digest
+                };
+                if !self.found[..launched].iter().any(is_source) {
+                    self.push(server, &launch);
+                }
             }
         }
     }

@@ -183,6 +183,16 @@ pub(super) fn parse(text: &str, start: &Place) -> Option<Vec<Yaml>> {
     Some(open.pop()?.items)
 }
 
+/// The line behind which a text that [`parse`] refuses stops being YAML; `None` if it only exceeds a limit.
+pub(super) fn damaged_line(text: &str) -> Option<usize> {
+    let mut line = 1;
+    for event in Parser::new_from_str(text) {
+        let Ok((_, span)) = event else { return Some(line) };
+        line = span.start.line();
+    }
+    None
+}
+
 fn scalar_of(text: &str, style: ScalarStyle) -> Shape {
     let style = match style {
         ScalarStyle::Plain { .. } if matches!(text, "" | "~" | "null") => return Shape::Null,

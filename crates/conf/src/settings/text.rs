@@ -19,6 +19,13 @@ const LOGIN_KEYS: [&str; 8] =
 
 /// Whether the sender blanked the text or a part of it, or a template fills it in.
 pub(super) fn is_placeholder(text: &str) -> bool {
+    // `${secret://name}` and `${vault.path}` are no variables, but references that another program resolves.
+    let reference = text.strip_prefix("${").and_then(|it| it.strip_suffix('}'));
+    if reference
+        .is_some_and(|it| it.contains(['/', '.']) && !it.contains(['}', '$']) && !it.contains(":-"))
+    {
+        return true;
+    }
     let lower = text.to_ascii_lowercase();
     let has_pair = |open: &str, close: &str| {
         text.split_once(open).is_some_and(|(_, rest)| rest.contains(close))

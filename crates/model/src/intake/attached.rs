@@ -94,6 +94,19 @@ impl Intake {
         }
     }
 
+    /// Forgets all configurations but those at these positions.
+    #[doc(hidden)]
+    pub fn retain_configurations(&mut self, kept: &[usize]) {
+        let kept: Arc<[ServerConfig]> =
+            kept.iter().filter_map(|at| self.configurations().get(*at)).cloned().collect();
+        for epoch in &mut self.epochs {
+            epoch.configurations = Arc::clone(&kept);
+        }
+        for input in self.inputs.iter_mut() {
+            input.attached.configurations = Arc::clone(&kept);
+        }
+    }
+
     /// Puts other epochs beside its logs, configurations and Kubernetes objects.
     #[doc(hidden)]
     pub fn replace_epochs(&mut self, epochs: Vec<EpochIndex>) {

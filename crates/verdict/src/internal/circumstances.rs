@@ -8,6 +8,7 @@ use crate::report::{Sentence, Subject};
 
 /// What a check knows about a finding besides its words.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Circumstances {
     /// Which of the cases of its check it is; empty if the check has only one.
     pub kind: SmolStr,
@@ -37,6 +38,8 @@ pub struct Circumstances {
     pub start: Option<Timestamp>,
     /// Whether the cluster that it is about is a single server without a cluster.
     pub is_standalone: bool,
+    /// Whether it follows from a configuration or a target release, and says what would happen.
+    pub is_prediction: bool,
 }
 
 /// What the catalogue says of the message behind a finding.

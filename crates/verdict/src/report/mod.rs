@@ -21,6 +21,7 @@ mod measure;
 mod overview;
 mod phrase;
 mod platform;
+mod readiness;
 mod saved;
 mod sentence;
 mod severity;
@@ -67,6 +68,8 @@ pub use overview::{
 pub use phrase::Statement;
 pub use phrase::{Phrase, Verb};
 pub use platform::{Join, Placed, Platform, PodRow, PodRun};
+#[doc(hidden)]
+pub use readiness::Readiness;
 pub use saved::Saved;
 use saved::word::{self, Word};
 pub use sentence::{Piece, Sentence};

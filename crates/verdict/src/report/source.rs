@@ -3,14 +3,14 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::SystemReport;
+use super::{Sentence, SystemReport};
 use crate::words::count;
 
 /// One kind of evidence about a system.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[doc(hidden)]
 pub struct SourceCoverage {
-    /// `epochs`, `logs`, `quoted errors` or `Kubernetes objects`.
+    /// `epochs`, `logs`, `quoted errors`, `configuration files` or `Kubernetes objects`.
     pub name: String,
     /// How much of it there is, such as `3 logs`.
     pub extent: String,
@@ -18,6 +18,12 @@ pub struct SourceCoverage {
     pub shows_state: bool,
     /// Whether it comes from NATS itself, and not from the platform that runs it.
     pub shows_nats: bool,
+    /// What it refers to and the input lacks.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub gaps: Vec<Sentence>,
+    /// The positions of its server configurations among those of the input.
+    #[serde(skip)]
+    pub configurations: Vec<usize>,
 }
 
 impl SourceCoverage {
@@ -27,6 +33,8 @@ impl SourceCoverage {
             extent: count(epochs, "epoch", "epochs"),
             shows_state: true,
             shows_nats: true,
+            gaps: Vec::new(),
+            configurations: Vec::new(),
         }
     }
 
@@ -36,6 +44,8 @@ impl SourceCoverage {
             extent: count(logs, "log", "logs"),
             shows_state: false,
             shows_nats: true,
+            gaps: Vec::new(),
+            configurations: Vec::new(),
         }
     }
 
@@ -45,6 +55,19 @@ impl SourceCoverage {
             extent: count(errors, "quoted error", "quoted errors"),
             shows_state: false,
             shows_nats: true,
+            gaps: Vec::new(),
+            configurations: Vec::new(),
+        }
+    }
+
+    pub fn of_configurations(configurations: Vec<usize>, gaps: Vec<Sentence>) -> Self {
+        Self {
+            name: "configuration files".into(),
+            extent: count(configurations.len(), "server configuration", "server configurations"),
+            shows_state: false,
+            shows_nats: true,
+            gaps,
+            configurations,
         }
     }
 
@@ -54,6 +77,8 @@ impl SourceCoverage {
             extent: count(pods, "pod", "pods"),
             shows_state: false,
             shows_nats: false,
+            gaps: Vec::new(),
+            configurations: Vec::new(),
         }
     }
 }

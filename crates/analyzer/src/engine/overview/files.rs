@@ -1,23 +1,12 @@
 //! Findings in configuration files. They have no time, and show what would happen rather than what did.
 
-use nats_hindsight_verdict::configured::CONFIG;
-
 use crate::internal::Trouble;
 use crate::report::{Finding, SourceCoverage, SystemReport};
 use crate::words::is_unknown;
 
 pub(super) fn is_from_file(finding: &Finding) -> bool {
-    let judges_only_files = || {
-        crate::registry::all().iter().any(|it| {
-            it.code == finding.code
-                && it.config_rule().is_some()
-                && it.platform_rule().is_none()
-                && !it.reads_epochs()
-                && !it.reads_only_logs()
-        })
-    };
-    finding.opened.moment.at.as_deref().is_some_and(is_unknown)
-        && (finding.evidence.first().is_some_and(|it| it.endpoint == CONFIG) || judges_only_files())
+    finding.claim.circumstances().is_prediction
+        && finding.opened.moment.at.as_deref().is_some_and(is_unknown)
 }
 
 /// Whether an effect is only the message in which a server names the same fault.

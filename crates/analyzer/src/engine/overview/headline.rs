@@ -152,7 +152,7 @@ fn without_findings(report: &SystemReport, of_input: &Caveat) -> Sentence {
     if !report.logs.is_empty() && report.lacks_state() && are_mild(&report.findings) {
         return logs::without_findings(report);
     }
-    if files::has_only_files(report) && are_mild(&report.findings) {
+    if files::has_only_files(report) && are_mild(&report.findings) && report.exceptions.is_empty() {
         let is_judged = report.checks.iter().any(|check| check.ok > 0);
         return if is_judged {
             "No problem was found in them."

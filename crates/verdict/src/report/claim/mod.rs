@@ -406,5 +406,6 @@ impl Claim {
     }
 }
 
+mod notes;
 #[cfg(test)]
 mod tests;

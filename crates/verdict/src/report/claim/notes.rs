@@ -1,0 +1,15 @@
+//! Adds to the steps of a claim what another source of evidence knows about their words.
+
+use super::{Claim, Phrase, Sentence};
+
+impl Claim {
+    /// Ends each step with the note that `note` has for its text, in parentheses.
+    #[doc(hidden)]
+    pub fn annotate_steps(&mut self, note: &mut dyn FnMut(&str) -> Option<Phrase>) {
+        for step in self.steps.iter_mut().map(|it| &mut it.says).chain(&mut self.afterwards) {
+            if let Some(note) = note(&step.about(&Sentence::default()).to_string()) {
+                *step = std::mem::take(step).text(" (").then(&note).text(")");
+            }
+        }
+    }
+}

@@ -60,7 +60,10 @@ pub(super) fn read(opened: &mut Opened) {
     }
     opened.problems.retain(|problem| {
         let place = problem.where_.as_deref().unwrap_or_default();
-        let file = place.rsplit_once(':').map_or(place, |(file, _)| file);
+        let file = place
+            .rsplit_once(", offset ")
+            .or(place.rsplit_once(':'))
+            .map_or(place, |(file, _)| file);
         !replaced.contains(place) && !replaced.contains(file)
     });
     for (name, role) in &roles {

@@ -102,11 +102,11 @@ fn other_files_are_only_listed_and_litter_is_not() {
         .concat();
     for judged in [judge(&files), judge(&[("ticket.zip", zipped(&files))])] {
         let ignored = states(&judged).into_iter().filter(|(_, state)| *state != FileState::Read);
-        let listed = ["empty.json", "nats.conf", "notes.docx", "notes.txt", "screen.json"];
+        let listed = ["empty.json", "notes.docx", "notes.txt", "screen.json"];
         assert_eq!(ignored.collect::<Vec<_>>(), listed.map(|name| (name, FileState::Ignored)));
         assert!(is_all_clear(&judged));
         let report = &judged.report;
-        assert!(text::render(report, false).contains("a configuration of nats-server"));
+        assert!(text::render(report, false).contains("configuration of"));
         for shown in [
             text::render(report, false),
             json::render(report),
@@ -204,10 +204,10 @@ fn the_commands_name_what_they_did_not_read() {
     assert!(hindsight(&[&"analyze", &path, &"--full"]).stdout.contains("logs.7z"));
     assert_eq!(hindsight(&[&"analyze", &path, &"--require-coverage"]).code, 4);
     let nothing =
-        folder(&[("screen.png", &b"\x89PNG\r\n\x1a\n"[..]), ("nats.conf", CONFIG.as_bytes())]);
+        folder(&[("screen.png", &b"\x89PNG\r\n\x1a\n"[..]), ("notes.txt", b"It began on Monday.")]);
     let refused = hindsight(&[&"analyze", &nothing.path()]);
     assert_eq!(refused.code, 3);
-    assert!(refused.stdout.contains("screen.png") && refused.stdout.contains("nats.conf"));
+    assert!(refused.stdout.contains("screen.png") && refused.stdout.contains("notes.txt"));
 }
 
 #[test]

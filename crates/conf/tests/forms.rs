@@ -104,6 +104,17 @@ fn the_source_of_a_config_map_is_no_further_server() {
 }
 
 #[test]
+fn letter_case_and_stray_keys_do_not_hide_a_file() {
+    for text in [
+        "Port: 4222\nJetStream { store_dir: /d }\n",
+        "PORT: 4222\nJETSTREAM { STORE_DIR: /d }\n",
+        "port: 4222\njetstream { store_dir: /d }\ncluster_id: old\n",
+    ] {
+        assert_eq!(place(&only(&[("a.conf", text)]), "jetstream.store_dir"), "a.conf:2");
+    }
+}
+
+#[test]
 fn damaged_yaml_is_named() {
     let reading =
         encoded(&[("compose.yml", "services:\n\tbus:\n\t\timage: nats\n")], Encoding::Plain);

@@ -76,6 +76,15 @@ const FOREIGN_INSIDE: &[(&str, &[&str])] = &[
     ("http", &["server"]),
 ];
 
+/// Blocks that only nats-server has, with their usual keys.
+const OWN_BLOCKS: &[(&str, &[&str])] = &[
+    ("jetstream", &["store_dir", "max_mem", "max_file", "max_memory_store", "max_file_store"]),
+    ("leafnodes", &["remotes"]),
+];
+
+/// Blocks of NATS Streaming, which also accepts the settings of nats-server.
+const STREAMING: [&str; 3] = ["streaming", "stan", "store_limits"];
+
 const PORTS: [&str; 4] = ["4222", "6222", "7422", "8222"];
 
 /// An entry at the top level.
@@ -163,6 +172,21 @@ impl<'a> Outline<'a> {
         IDENTITY.iter().any(|name| self.count(name) > 0)
     }
 
+    /// Whether it has a block that outweighs a stray key of another program, in any letter case.
+    fn is_unmistakable(&self) -> bool {
+        let has_own_block = self.keys.iter().any(|key| {
+            OWN_BLOCKS.iter().any(|(name, inner)| {
+                key.name == *name
+                    && key
+                        .inner
+                        .iter()
+                        .any(|word| inner.iter().any(|it| it.eq_ignore_ascii_case(word)))
+            })
+        });
+        let is_of_streaming = STREAMING.iter().any(|name| self.count(name) > 0);
+        has_own_block && self.has_identity() && !self.is_braced && !is_of_streaming
+    }
+
     /// Whether it is a configuration of nats-server. The name of its file only decides doubtful cases.
     pub(super) fn is_of_nats(&self, name: &str) -> bool {
         let keys = || self.keys.iter().filter(|key| !key.may_be_variable);
@@ -175,6 +199,9 @@ impl<'a> Outline<'a> {
             })
         };
         let is_conf = paths::is_conf(name);
+        if is_conf && self.is_unmistakable() {
+            return true;
+        }
         let known = keys().filter(|key| is_top_level_key(&key.name)).count();
         let unknown = keys().count() - known;
         if known == 0

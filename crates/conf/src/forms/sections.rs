@@ -75,6 +75,11 @@ pub fn may_hold_configuration(text: &str) -> bool {
     ]) || text.lines().any(|line| {
         let (word, rest) =
             lines::first_word(line.trim_start_matches([' ', '\t', '>', '"', '{', '-', '\u{a0}']));
+        // Settings ignore letter case, but without a block a capitalized word is usually prose.
+        let opens_block = rest.trim_start_matches([' ', '\t', ':', '=']).starts_with('{');
+        if opens_block && outline::is_sign(&word.to_ascii_lowercase()) {
+            return true;
+        }
         word.starts_with(char::is_lowercase)
             && (outline::is_sign(word)
                 || matches!(word, "config" | "natsBox" | "services")

@@ -38,6 +38,8 @@ pub(super) static CHECK: Check = Check {
 const LOSE: Verb = Verb::state("loses", "lose", "lost");
 const LOGIN_KEYS: [&str; 5] = ["users", "user", "password", "token", "nkey"];
 
+const FIND_STREAMS: &str = "before you restart the server, check which directory has the streams, because a changed store_dir does not move them";
+
 /// Most lost settings in a sentence.
 const NAMED: usize = 4;
 
@@ -56,6 +58,7 @@ fn judge(one: &OneServer<'_>) -> Vec<ConfigFinding> {
 
 fn finding(one: &OneServer<'_>, flaw: &Flaw) -> Option<ConfigFinding> {
     let key = key_in_words(&flaw.key);
+    let is_of_chart = one.config.form == Form::HelmValues;
     let step = |step: &str| step_at(&flaw.place, step);
     let warning = |kind, fact: &str, claim| {
         one.server.finding(kind, Severity::Warning, claim).cite_line(&key, fact, &flaw.place)
@@ -83,19 +86,17 @@ fn finding(one: &OneServer<'_>, flaw: &Flaw) -> Option<ConfigFinding> {
             )
         }
         FlawKind::UnexpandedVariable => {
-            let step = step(
-                "put the whole value, such as a complete URL, in one variable, and write it as $NAME without quotes or braces",
-            );
-            let claim = Claim::new(Verb::HAVE, format!("a variable in {key} that is not expanded"), step)
-                .detail("in quotes or inside a longer value, it is literal text")
-                .concluded("this holds unless the dollar sign is meant literally, or another program fills in the file first");
-            warning(variable_kind(&flaw.key), "literal text", claim)
+            warning(variable_kind(&flaw.key), "literal text", unexpanded(flaw, is_of_chart))
         }
-        FlawKind::SizeAsDuration { seconds } => warning(
-            "unit",
-            &format!("{seconds} seconds"),
-            misread_duration(&key, *seconds, step("put the duration in quotes")),
-        ),
+        FlawKind::SizeAsDuration { seconds } => {
+            let remedy = if is_of_chart {
+                "write the duration without << and >>"
+            } else {
+                "put the duration in quotes"
+            };
+            let claim = misread_duration(&key, *seconds, step(remedy));
+            warning("unit", &format!("{seconds} seconds"), claim)
+        }
         FlawKind::IgnoredByChart { instead } => {
             let step = step(&format!(
                 "move the value to {instead}, and compare the output of `helm template` before you upgrade"
@@ -110,6 +111,22 @@ fn finding(one: &OneServer<'_>, flaw: &Flaw) -> Option<ConfigFinding> {
         }
         _ => return None,
     })
+}
+
+fn unexpanded(flaw: &Flaw, is_of_chart: bool) -> Claim {
+    let key = key_in_words(&flaw.key);
+    let value = if key.contains("url") || key.contains("routes") { "URL" } else { "value" };
+    let notation = if is_of_chart {
+        "<< $NAME >>, because the chart quotes all other strings"
+    } else {
+        "$NAME without quotes or braces"
+    };
+    let remedy = format!("put the whole {value} in one variable, and write it as {notation}");
+    let step = step_at(&flaw.place, &remedy);
+    let claim = Claim::new(Verb::HAVE, format!("a variable in {key} that is not expanded"), step)
+        .detail("in quotes or inside a longer value, it is literal text")
+        .concluded("this holds unless the dollar sign is meant literally, or another program fills in the file first");
+    if key.ends_with("store_dir") { claim.then(FIND_STREAMS) } else { claim }
 }
 
 fn is_client_login(key: &str) -> bool {
@@ -141,20 +158,23 @@ fn replaced(one: &OneServer<'_>, flaw: &Flaw, earlier: &Place, lost: &[SmolStr])
     };
     let mut names: Vec<String> = lost.iter().map(name).collect();
     names.sort_by_key(|it| it != "store_dir");
-    let what =
-        format!("{}, because a second {key} block replaces the first", first_of(&names, NAMED));
+    let loses_logins = lost.iter().any(|it| is_client_login(it));
+    let is_open = loses_logins && one.accounts().is_some() && !one.has_logins();
+    let names = first_of(&names, NAMED);
+    let loss = if is_open { format!("all authentication ({names})") } else { names };
+    let what = format!("{loss}, because a second {key} block replaces the first");
     let step = step_at(&flaw.place, "merge this block with the one at ").name(&earlier.to_string());
     let mut claim = Claim::new(LOSE, what, step);
     let mut kind = "replaced";
     if lost.iter().any(|it| it == "jetstream.store_dir") {
-        claim = claim.then("before you restart the server, check which directory has the streams, because a changed store_dir does not move them");
+        claim = claim.then(FIND_STREAMS);
     } else if lost.iter().any(|it| {
         it.starts_with("cluster.routes") || it == "cluster.port" || it == "cluster.authorization"
     }) {
         kind = "replaced_routes";
-    } else if lost.iter().any(|it| is_client_login(it)) {
+    } else if loses_logins {
         kind = "replaced_logins";
-        if one.accounts().is_some() && !one.has_logins() {
+        if is_open {
             claim = claim
                 .detail("no login is left in the file, so clients connect without credentials");
         }

@@ -2,7 +2,7 @@
 
 use nats_hindsight_tests::misconfigured::{Example, mistakes, near_misses};
 
-use super::{findings, kinds, ticket};
+use super::{findings, kinds, run, ticket};
 
 const NAMED: &str = "server_name: one\nport: 4222\n";
 const TEMPORARY: &str =
@@ -56,6 +56,26 @@ fn a_digest_only_clears_a_file_if_the_server_got_past_its_start() {
     let with = |lines: &[&str]| beside_log("CONF_001", "http_port: 4222", &log("2.14.6", lines));
     assert_eq!(with(&[loaded]), ["port_twice"]);
     assert!(with(&[loaded, LISTENING]).is_empty());
+}
+
+#[test]
+fn the_report_fits_the_form_and_the_effect() {
+    let values = |line: &str| ("values.yaml", format!("config:\n  merge:\n    {line}\n"));
+    let file = |text: &str| ("nats.conf", format!("{NAMED}{text}\n"));
+    for ((name, text), expected) in [
+        (values("max_payload: 2MB"), "<< 8MB >>"),
+        (values("authorization: {token: $TOKEN}"), "<< $NAME >>"),
+        (values("ping_interval: << 2m >>"), "without << and >>"),
+        (file("jetstream { store_dir: '/data/$HOST' }"), "which directory has the streams"),
+        (
+            file("authorization { token: a }\nauthorization { timeout: 3 }"),
+            "loses all authentication",
+        ),
+    ] {
+        let ran = run(&ticket(&[(name, text.as_str())]), "analyze .");
+        let report = ran.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(report.contains(expected), "{report}");
+    }
 }
 
 #[test]

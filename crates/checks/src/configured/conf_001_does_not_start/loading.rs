@@ -32,7 +32,13 @@ fn finding(one: &OneServer<'_>, flaw: &Flaw) -> Option<ConfigFinding> {
     if is_unknown_name && one.release_line() > Some(NEWEST_KNOWN) {
         return None;
     }
-    let LoadError { kind, reason, remedy } = describe(flaw)?;
+    let LoadError { kind, reason, mut remedy } = describe(flaw)?;
+    let needs_size =
+        matches!(&flaw.kind, FlawKind::WrongType { expected } if expected.contains("size"));
+    if needs_size && one.config.form == Form::HelmValues {
+        "write a whole size such as << 8MB >>, because the chart quotes all other strings"
+            .clone_into(&mut remedy);
+    }
     let step = step_at(&flaw.place, &remedy);
     let config = one.config;
     let is_pasted = config.form == Form::Pasted;

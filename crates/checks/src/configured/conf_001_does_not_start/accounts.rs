@@ -1,8 +1,8 @@
 //! Accounts and users that the server validates when it starts.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use nats_hindsight_model::conf::{Origin, Setting, Value};
+use nats_hindsight_model::conf::{Form, Origin, Secret, Setting, Value};
 use nats_hindsight_verdict::configured::shown;
 
 use super::{Refusal, Rule};
@@ -13,6 +13,7 @@ pub(super) const RULES: &[Rule] = &[
     jetstream_on_system_account,
     undefined_account,
     no_auth_user,
+    duplicate_user,
     login_flag,
     no_system_account,
     account_limits,
@@ -70,6 +71,24 @@ fn no_auth_user<'a>(one: &OneServer<'a>) -> Option<Refusal<'a>> {
         "name a user from the users list of an account or of the authorization block",
         [name],
     ))
+}
+
+fn duplicate_user<'a>(one: &OneServer<'a>) -> Option<Refusal<'a>> {
+    // The sender of a ticket may have replaced all names with one word.
+    if one.config.form == Form::Pasted {
+        return None;
+    }
+    let blocks = one.accounts()?.iter().chain(one.get("authorization"));
+    let mut seen = BTreeMap::new();
+    for name in blocks.flat_map(|it| it.list("users")).filter_map(|it| it.get("user")) {
+        let Value::Secret(Secret::Plain(number)) = name.value else { continue };
+        if let Some(earlier) = seen.insert(number, name) {
+            let reason = "two users have the same name";
+            let remedy = "rename or remove this user, because names must be unique across accounts";
+            return Some(Refusal::new("duplicate_user", reason, remedy, [name, earlier]));
+        }
+    }
+    None
 }
 
 fn login_flag<'a>(one: &OneServer<'a>) -> Option<Refusal<'a>> {

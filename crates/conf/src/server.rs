@@ -122,6 +122,8 @@ pub enum FlawKind {
     /// A suffix such as `8mbi` makes the server drop the value.
     DroppedValue,
     UnexpandedVariable,
+    /// `${NAME}` without quotes, in a file that shows no other sign of being a template.
+    BracedVariable,
     /// A duration such as `2m` without quotes, which is read as so many seconds.
     SizeAsDuration {
         seconds: i64,

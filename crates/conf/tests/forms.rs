@@ -195,7 +195,7 @@ fn damage_from_pasting_and_templates_is_no_flaw() {
         "port: 4222\n...\njetstream { ... }\n",
         "Here it is:\nport: 4222\njetstream {\n store_dir: “/a b”\n",
         "port: {{ port }}\n{% if a %}\njetstream { domain: a }\n{% else %}\njetstream: false\n{% endif %}\n",
-        "port: ${PORT}\nmax_payload: <our limit>\n",
+        "# for envsubst\nport: ${PORT}\nmax_payload: <our limit>\n",
     ] {
         assert_eq!(only(&[("t", text)]).flaws, [], "{text}");
     }

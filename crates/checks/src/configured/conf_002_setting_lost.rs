@@ -88,6 +88,13 @@ fn finding(one: &OneServer<'_>, flaw: &Flaw) -> Option<ConfigFinding> {
         FlawKind::UnexpandedVariable => {
             warning(variable_kind(&flaw.key), "literal text", unexpanded(flaw, is_of_chart))
         }
+        FlawKind::BracedVariable => warning(
+            "braces",
+            "in braces",
+            braced_variable(step(
+                "write each variable as $NAME, without braces, and as a whole value",
+            )),
+        ),
         FlawKind::SizeAsDuration { seconds } => {
             let remedy = if is_of_chart {
                 "write the duration without << and >>"
@@ -137,6 +144,12 @@ fn is_client_login(key: &str) -> bool {
             .rsplit('.')
             .find(|it| *it != "*")
             .is_some_and(|it| it == "accounts" || LOGIN_KEYS.contains(&it))
+}
+
+fn braced_variable(step: Phrase) -> Claim {
+    Claim::new(Verb::HAVE, "a variable written as ${NAME}, which the server does not expand", step)
+        .detail("as a whole value, it keeps the server from starting")
+        .concluded("this holds unless another program, such as envsubst, fills in the file first")
 }
 
 fn variable_kind(key: &str) -> &'static str {
@@ -211,7 +224,6 @@ impl RowCheck for MisreadDuration {
 
     fn judge(server: &Seen<'_, Server>, (): &mut (), _: &Judging<'_>) -> Judged {
         let row = server.row()?;
-        let mut outcome = Outcome::NotApplicable;
         for column in [server::PING_INTERVAL, server::WRITE_DEADLINE, server::JS_SYNC_INTERVAL] {
             let Ok(duration @ 1..) = row.get(column) else { continue };
             if duration % MILLION_SECONDS == 0 {
@@ -228,8 +240,10 @@ impl RowCheck for MisreadDuration {
                     .columns(vec![column.declared()])
                     .into();
             }
-            outcome = Outcome::Ok;
         }
-        Ok(outcome)
+        // Every server reports these two, while `sync_interval` needs JetStream.
+        row.get(server::PING_INTERVAL)?;
+        row.get(server::WRITE_DEADLINE)?;
+        Ok(Outcome::Ok)
     }
 }

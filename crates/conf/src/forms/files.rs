@@ -26,6 +26,8 @@ pub(super) struct File {
     pub(super) has_identity: bool,
     pub(super) is_elided: bool,
     pub(super) placeholders: Vec<u32>,
+    /// The first line with a variable in braces.
+    pub(super) braced: Option<u32>,
 }
 
 impl File {
@@ -43,6 +45,7 @@ impl File {
             encoding: Encoding::Plain,
             includes: outline.includes.iter().map(|it| (*it).to_owned()).collect(),
             has_identity: outline.has_identity(),
+            braced: repaired.braced.first().map(|line| place.line + line),
             is_elided: repaired.is_elided,
             placeholders: repaired.placeholders.iter().map(|line| place.line + line).collect(),
             place,

@@ -13,6 +13,8 @@ pub(super) struct Repaired {
     pub(super) is_elided: bool,
     /// The lines with placeholders, counted from 0.
     pub(super) placeholders: Vec<u32>,
+    /// Those of them with an unquoted `${NAME}`, unless the text is known to be a template.
+    pub(super) braced: Vec<u32>,
 }
 
 /// Undoes what mail programs and word processors do to quotes and spaces.
@@ -38,13 +40,17 @@ pub(super) fn directive(line: &str) -> Option<isize> {
 
 pub(super) fn repair(name: &str, text: &str) -> Repaired {
     // In quotes, `${X}` is a common mistake. Without them no server loads it, so something must fill it in.
-    let is_template =
+    let is_named =
         paths::has_extension(name, &["tpl", "tmpl", "template", "tftpl", "j2", "erb", "in"])
-            || text
-                .lines()
-                .filter(|it| it.contains("${"))
-                .flat_map(lines::tokens)
-                .any(|it| it.text.contains("${") && it.text == it.unquoted());
+            || paths::file_name(name).contains("template");
+    let is_known =
+        is_named || text.contains("envsubst") || text.lines().any(|it| directive(it).is_some());
+    let is_template = is_named
+        || text
+            .lines()
+            .filter(|it| it.contains("${"))
+            .flat_map(lines::tokens)
+            .any(|it| it.text.contains("${") && it.text == it.unquoted());
     let (mut repaired, mut conditions) = (Repaired::default(), 0_usize);
     for (line, number) in text.split_inclusive('\n').zip(0..) {
         let directive = directive(line);
@@ -68,6 +74,9 @@ pub(super) fn repair(name: &str, text: &str) -> Repaired {
             if !is_dots || line[..token.start].trim_end().ends_with([':', '=', '[']) {
                 repaired.text.push_str(UNKNOWN);
                 repaired.placeholders.push(number);
+                if !is_known && token.text.contains("${") && token.text == token.unquoted() {
+                    repaired.braced.push(number);
+                }
             }
         }
         repaired.text.push_str(&line[copied..]);

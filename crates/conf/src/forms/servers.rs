@@ -309,6 +309,16 @@ fn account_for(file: &File, server: &mut ServerConfig) {
         }));
         return;
     }
+    // Compose fills in the variables of a text that it embeds.
+    if let Some(line) = file.braced
+        && file.form != Form::Compose
+    {
+        server.flaws.push(Flaw {
+            kind: FlawKind::BracedVariable,
+            key: "".into(),
+            place: Place { file: file.text.file.clone(), line },
+        });
+    }
     for hole in server.holes.iter_mut().filter(|it| it.kind == HoleKind::Variable) {
         if hole.place.file == file.text.file
             && file.placeholders.binary_search(&hole.place.line).is_ok()

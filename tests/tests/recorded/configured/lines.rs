@@ -1,6 +1,6 @@
 //! A step that names a setting says where it is set.
 
-use super::{run, ticket};
+use super::{kinds, run, ticket};
 
 fn first_screen(name: &str, digest: &str) -> String {
     let lines = [
@@ -26,6 +26,13 @@ fn the_line_is_named_only_in_a_file_that_the_server_may_run() {
     {
         assert!(screen.contains("max_connections") && !screen.contains("sizes.conf:2"), "{screen}");
     }
+}
+
+#[test]
+fn a_variable_in_braces_is_a_placeholder_only_in_a_template() {
+    let text = "server_name: ${HOST}\nport: 4222\nmax_payload: 2MB\n";
+    assert_eq!(kinds("CONF_002", &[("nats.conf", text)]), ["braces"]);
+    assert_eq!(run(&ticket(&[("nats.conf.tpl", text)]), "analyze .").code, 0);
 }
 
 #[test]

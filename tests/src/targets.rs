@@ -278,8 +278,13 @@ fn report(intake: &Intake, threads: usize) -> String {
     // A rule on logs gives no verdicts. If it fails, its check has an unknown that no epoch accounts for.
     let of_logs = report.systems.iter().filter(|system| system.has_only_logs());
     judge_pods(intake);
+    let on_files = configuration::judge(intake.configurations());
     for totals in of_logs.flat_map(|system| &system.checks) {
-        assert!(totals.unknown == 0 || totals.code.starts_with("PLATFORM"));
+        assert!(
+            totals.unknown == 0
+                || totals.code.starts_with("PLATFORM")
+                || on_files.contains(&totals.code)
+        );
     }
     let mut all = json::render(&report);
     let _ = write!(all, "{}{log:?}", text::render(&report, false));

@@ -388,6 +388,11 @@ impl System {
         Ok(names)
     }
 
+    /// The configuration file of a server.
+    pub fn configuration(&self, server: &str) -> Result<PathBuf> {
+        Ok(self.servers[self.index(server)?].folder.join("server.conf"))
+    }
+
     /// The end of a server's log.
     pub fn log(&self, server: &str) -> Result<String> {
         Ok(tail_of_file(&self.servers[self.index(server)?].folder.join("server.log")))

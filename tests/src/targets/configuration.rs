@@ -1,6 +1,10 @@
 //! The fuzz target for server configuration, and its composed seeds.
 
-use nats_hindsight_conf::{Content, Encoding, Input, read};
+use nats_hindsight_analyzer::engine::Options;
+use nats_hindsight_analyzer::report::Subject;
+use nats_hindsight_analyzer::settings::CheckSettings;
+use nats_hindsight_conf::{Content, Encoding, Input, ServerConfig, read};
+use nats_hindsight_verdict::configured::{ConfiguredServer, Setup};
 
 /// Any text, read as server configuration. What follows a form feed is a second file, which the first can include.
 /// The result does not depend on the order of the files.
@@ -15,7 +19,39 @@ pub fn conf(bytes: &[u8]) {
         Some(Content { text: text.to_owned(), encoding: Encoding::Plain })
     };
     let [one, other] = ["nats.conf", "part.conf"].map(|name| Input { name, is_candidate: true });
-    assert_eq!(read(&[one, other], &load), read(&[other, one], &load));
+    let reading = read(&[one, other], &load);
+    assert_eq!(reading, read(&[other, one], &load));
+    judge(&reading.servers);
+}
+
+/// Runs the rules without the engine, which would turn a panic into `unknown`. Returns the codes of those that ran.
+pub(super) fn judge(configs: &[ServerConfig]) -> Vec<&'static str> {
+    if configs.is_empty() {
+        return Vec::new();
+    }
+    let servers: Vec<_> = configs
+        .iter()
+        .map(|config| {
+            let subject =
+                Subject::Server { cluster: config.label.clone(), server: config.label.clone() };
+            ConfiguredServer { config, subject, processes: Vec::new() }
+        })
+        .collect();
+    let (options, mut codes) = (Options::default(), Vec::new());
+    for check in &options.checks {
+        let Some(rule) = check.config_rule() else { continue };
+        let settings = CheckSettings::new(check, &options.settings);
+        rule(&Setup {
+            servers: &servers,
+            running: &[],
+            view: None,
+            time: None,
+            target: Some((2, 12, 0)),
+            settings,
+        });
+        codes.push(check.code);
+    }
+    codes
 }
 
 const FORMS: [&str; 6] = [

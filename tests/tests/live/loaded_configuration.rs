@@ -23,16 +23,11 @@ fn verdict(configuration: &str, evidence: &str) -> String {
 fn a_digest_proves_the_file_and_varz_names_the_difference() {
     for version in VERSIONS {
         let system = System::builder().cluster("A", &["a1", "a2"], version).start().unwrap();
-        let (log, varz) =
-            (system.log("a1").unwrap(), system.monitor("a1", "/varz").unwrap().to_string());
-        let path = log
-            .split_once("Using configuration file: ")
-            .unwrap()
-            .1
-            .split_whitespace()
-            .next()
-            .unwrap();
-        let loaded = fs::read_to_string(path).unwrap();
+        let logs = tempfile::tempdir().unwrap();
+        system.save_logs(logs.path()).unwrap();
+        let log = fs::read_to_string(logs.path().join("a1.log")).unwrap();
+        let varz = system.monitor("a1", "/varz").unwrap().to_string();
+        let loaded = fs::read_to_string(system.configuration("a1").unwrap()).unwrap();
         let [same, other] = if version == V2_10 { ["unknown"; 2] } else { ["ok", "digest"] };
         for (edit, by_varz, by_log) in [
             ("# only a comment", same, same),

@@ -214,6 +214,8 @@ const ADDED: &[(&str, &[&str])] = &[
     // What shows that a finding is harmless.
     ("CONN_003", &["START", "connections.IP"]),
     ("JETSTREAM_009", &["API_ERRORS", "NAME"]),
+    // A server without JetStream has none.
+    ("CONF_002", &["JS_SYNC_INTERVAL"]),
     ("SERVER_005", &["MAX_BYTES", "STORAGE"]),
     ("SERVER_019", &["MAX_BYTES", "STORAGE"]),
     ("CLUSTER_001", &["JS_MEMORY", "CONNECTIONS", "SUBSCRIPTIONS"]),

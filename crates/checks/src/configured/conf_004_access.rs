@@ -190,7 +190,7 @@ fn inbox_wildcard(one: &OneServer<'_>, list: &AllowList<'_>) -> Option<ConfigFin
     let what =
         format!("a {} permission for _INBOX.*, which does not cover replies", list.direction.name);
     let claim = Claim::new(Verb::HAVE, what, step_at(&narrow.place, "write _INBOX.> instead"))
-        .detail("reply subjects have two tokens after _INBOX, so requests time out");
+        .detail("requests time out");
     Some(one.server.finding("inbox_wildcard", Severity::Warning, claim).cite(narrow))
 }
 

@@ -44,8 +44,8 @@ fn grace_period(one: &OneServer<'_>) -> Option<ConfigVerdict> {
         "set terminationGracePeriodSeconds above {}, or shorten lame_duck_duration, whose minimum is 30 seconds",
         needed / SECOND
     );
-    let claim = Claim::new(Verb::HAVE, what, step_at(&grace.place, &step))
-        .detail("the clients that are left when the pod is killed all reconnect at once");
+    let claim =
+        Claim::new(Verb::HAVE, what, step_at(&grace.place, &step)).detail("clients are cut off");
     let mut found = one.server.finding("grace_period", Severity::Info, claim).cite_line(
         "terminationGracePeriodSeconds",
         allowed / SECOND,

@@ -8,7 +8,7 @@ use crate::verdict::{Claim, Episode, Hearing, Phrase, Verb};
 
 pub(crate) const KIND: &str = "temporary_store";
 pub(crate) const KEEP: Verb = Verb::state("keeps", "keep", "kept");
-pub(crate) const EFFECT: &str = "a reboot or a new container can remove all streams";
+pub(crate) const EFFECT: &str = "a reboot or new container can remove it";
 pub(crate) const COPY_FIRST: &str = "back up the streams or copy the store before you apply this, because the server does not move its data";
 pub(crate) const UNLESS_MOUNTED: &str = "nothing shows a persistent volume at that directory";
 

@@ -66,7 +66,7 @@ pub fn readiness(
         (
             "unknown",
             format!(
-                "{nothing} found blocks the move to {target}, but {} could not be fully checked.",
+                "{nothing} in the input blocks the move to {target}, but {} could not be fully checked.",
                 names(&unchecked)
             ),
         )

@@ -70,7 +70,7 @@ pub(super) fn checks(page: &Page<'_>) -> Markup {
     let body = html! {
         p { (in_full(&system.headline.judged)) }
         dl { @for (words, checks) in groups() { dt { (capital(words)) } dd { (checks.join(", ")) } } }
-        p class="soft" { "In brackets: the verdicts that were ok / a finding / unknown, one for each subject and epoch." }
+        p class="soft" { "In brackets: ok / finding / unknown, counted per subject and epoch." }
         h4 id=(format!("n-{}", page.number)) { "Missing data" }
         (missing(system))
         (unseen(system))

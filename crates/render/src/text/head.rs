@@ -16,10 +16,13 @@ const MORE: &str = " ... (more below)";
 
 /// The caveats of the headlines, then what was read and found, how much was checked, and what is missing.
 pub(super) fn draw(canvas: &mut Canvas, report: &Report) {
-    for system in report.systems.iter().filter(|system| !system.headline.caveat.is_empty()) {
+    for system in &report.systems {
         let label =
             if report.systems.len() > 1 { format!("{}: ", system.system) } else { String::new() };
-        canvas.wrapped(0, Tone::Strong, &format!("{label}{}", system.headline.caveat));
+        let upgrade = system.diagnosis.upgrade.iter().map(|it| &it.says);
+        for says in upgrade.chain([&system.headline.caveat]).filter(|it| !it.is_empty()) {
+            canvas.wrapped(0, Tone::Strong, &format!("{label}{says}"));
+        }
     }
     canvas.paragraph(0, &inputs(report));
     canvas.paragraph(0, &time_range(report));

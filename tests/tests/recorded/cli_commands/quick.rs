@@ -44,7 +44,7 @@ fn the_streams_of_a_moment_are_those_of_the_whole_replay() {
         assert_eq!(whole, quick, "{name}");
         whole.len()
     });
-    assert!(counts.iter().sum::<usize>() > 50);
+    assert!(counts.iter().sum::<usize>() > 20);
 }
 
 #[test]

@@ -13,7 +13,7 @@ fn the_first_line_is_the_answer() {
     for (target, code, start) in [
         ("v2.12.1", 1, "Not ready for 2.12.1."),
         ("2.10", 1, "Not ready for 2.10.29."),
-        ("latest", 0, "Nothing found blocks the move to 2."),
+        ("latest", 0, "Nothing in the input blocks the move to 2."),
         ("9.1", 1, "Cannot tell whether 9.1.0 is safe"),
     ] {
         let ran = run(&files, &format!("analyze . --target-release {target}"));
@@ -74,7 +74,8 @@ fn a_recording_without_files_is_no_all_clear() {
 
 #[test]
 fn pods_give_the_release_of_their_image() {
-    let report =
-        report(fixtures().join("platform/healthy/kubectl-get.json"), &["--target-release", "2.10"]);
+    let pods =
+        std::fs::read_to_string(fixtures().join("platform/healthy/kubectl-get.json")).unwrap();
+    let report = report(ticket(&[("pods.json", &pods)]), &["--target-release", "2.10"]);
     assert!(report["systems"][0]["findings"].to_string().contains("below_floor"));
 }

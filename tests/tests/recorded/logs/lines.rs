@@ -27,6 +27,7 @@ const RARE: &[(&str, &str)] = &[
     ("[ERR] 10.0.0.9:4222 - lid:7 - attempted to connect to wrong port", "HINT_035"),
     ("[ERR] The flywheel has stopped", "HINT_035"),
     ("[DBG] 10.0.0.9:5000 - cid:7 - User JWT not valid: expected 3 chunks", "-HINT_035"),
+    ("[WRN] Temporary storage directory used, data could be lost on system reboot", "CONF_003"),
     ("[WRN] The flywheel is slow", ""),
     ("[WRN] Account fetch failed: fetching jwt timed out", "SERVER_016"),
     (

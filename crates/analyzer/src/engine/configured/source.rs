@@ -39,8 +39,8 @@ pub(in crate::engine) struct Files<'a> {
     names: Vec<String>,
     /// Its configurations among those of the input.
     positions: Vec<usize>,
-    /// How many configurations a digest proves.
-    proven: usize,
+    /// Whether digests prove all configurations.
+    is_proven: bool,
     gaps: Vec<Sentence>,
 }
 
@@ -61,7 +61,7 @@ impl<'a> Files<'a> {
             decided: BTreeMap::new(),
             names: Vec::new(),
             positions: Vec::new(),
-            proven: 0,
+            is_proven: false,
             gaps: Vec::new(),
         })
     }
@@ -146,13 +146,11 @@ impl<'a> Files<'a> {
     fn summarize(&mut self, own: &[&ConfiguredServer<'_>]) {
         self.names = own.iter().map(|it| it.subject.short_name().to_owned()).collect();
         self.names.sort_unstable();
-        self.proven = own
-            .iter()
-            .filter(|it| {
-                !it.processes.is_empty()
-                    && it.processes.iter().all(|it| it.has_same_digest == Some(true))
-            })
-            .count();
+        self.names.dedup();
+        self.is_proven = own.iter().all(|it| {
+            !it.processes.is_empty()
+                && it.processes.iter().all(|it| it.has_same_digest == Some(true))
+        });
         self.gaps = gaps::gaps(own);
     }
 
@@ -247,7 +245,7 @@ impl Source for Files<'_> {
             return;
         }
         let mut part = Sentence::from("configuration of ").names(&self.names, NAMED);
-        if self.proven == self.names.len() {
+        if self.is_proven {
             part = part.text(" (loaded, by config_digest)");
         }
         // Manifests have no pods to count.

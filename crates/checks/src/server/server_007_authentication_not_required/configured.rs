@@ -31,7 +31,7 @@ fn verdict(one: &OneServer<'_>) -> Option<ConfigVerdict> {
     }
     let step = Phrase::from("give the clients credentials, and add their users to an authorization block beside the accounts at ").name(&system.place.to_string());
     let mut claim = Claim::new(Verb::DO_NOT, "require authentication", step)
-        .detail("with only a system account and no authorization block, clients without credentials join the global account")
+        .detail("only the system account has users, so anyone can join the global account")
         .then("reload the server, which disconnects all clients without credentials");
     if !one.is_loaded() {
         claim = one.unless_flag(claim, "--tlsverify");

@@ -88,13 +88,7 @@ fn finding(one: &OneServer<'_>, flaw: &Flaw) -> Option<ConfigFinding> {
         FlawKind::UnexpandedVariable => {
             warning(variable_kind(&flaw.key), "literal text", unexpanded(flaw, is_of_chart))
         }
-        FlawKind::BracedVariable => warning(
-            "braces",
-            "in braces",
-            braced_variable(step(
-                "write each variable as $NAME, without braces, and as a whole value",
-            )),
-        ),
+        FlawKind::BracedVariable => warning("braces", "in braces", braced_variable(flaw)),
         FlawKind::SizeAsDuration { seconds } => {
             let remedy = if is_of_chart {
                 "write the duration without << and >>"
@@ -146,7 +140,9 @@ fn is_client_login(key: &str) -> bool {
             .is_some_and(|it| it == "accounts" || LOGIN_KEYS.contains(&it))
 }
 
-fn braced_variable(step: Phrase) -> Claim {
+fn braced_variable(flaw: &Flaw) -> Claim {
+    let step =
+        step_at(&flaw.place, "write each variable as $NAME, without braces, and as a whole value");
     Claim::new(Verb::HAVE, "a variable written as ${NAME}, which the server does not expand", step)
         .detail("as a whole value, it keeps the server from starting")
         .concluded("this holds unless another program, such as envsubst, fills in the file first")

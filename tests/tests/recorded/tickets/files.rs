@@ -106,7 +106,7 @@ fn other_files_are_only_listed_and_litter_is_not() {
         assert_eq!(ignored.collect::<Vec<_>>(), listed.map(|name| (name, FileState::Ignored)));
         assert!(is_all_clear(&judged));
         let report = &judged.report;
-        assert!(text::render(report, false).contains("configuration of"));
+        assert!(text::render(report, false).contains("a configuration of nats-server"));
         for shown in [
             text::render(report, false),
             json::render(report),

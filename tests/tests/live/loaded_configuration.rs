@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use nats_hindsight_testkit::{System, V2_10, VERSIONS, hindsight};
+use nats_hindsight_testkit::{System, VERSIONS, hindsight};
 use serde_json::Value;
 
 /// The kind of the finding of `CONF_008`, or else its verdict.
@@ -28,7 +28,8 @@ fn a_digest_proves_the_file_and_varz_names_the_difference() {
         let log = fs::read_to_string(logs.path().join("a1.log")).unwrap();
         let varz = system.monitor("a1", "/varz").unwrap().to_string();
         let loaded = fs::read_to_string(system.configuration("a1").unwrap()).unwrap();
-        let [same, other] = if version == V2_10 { ["unknown"; 2] } else { ["ok", "digest"] };
+        let [same, other] =
+            if version.starts_with("2.10.") { ["unknown"; 2] } else { ["ok", "digest"] };
         for (edit, by_varz, by_log) in [
             ("# only a comment", same, same),
             ("max_closed_clients: 17", other, other),

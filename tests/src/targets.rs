@@ -27,6 +27,7 @@ use nats_hindsight_snapshot::format::{Limits, Line, Reply, Scratch, read_frame};
 use nats_hindsight_snapshot::lines::{EpochLine, FrameLine, ReplyLine};
 use nats_hindsight_verdict::platform::Beside;
 use nats_hindsight_verdict::settings::CheckSettings;
+use nats_hindsight_verdict::verdict::Hearing;
 
 use crate::recording::open_folder;
 
@@ -268,6 +269,17 @@ fn judge_pods(intake: &Intake) {
     }
 }
 
+/// An incomplete configuration is `unknown`, which would hide that the same check failed on a log beside it.
+fn judge_logs(intake: &Intake, options: &Options) {
+    let systems = engine::logs(intake, Some(1)).unwrap_or_else(|error| panic!("{error}"));
+    for check in &options.checks {
+        let Some(rule) = check.log_rule() else { continue };
+        for scene in systems.iter().flat_map(|it| &it.scenes) {
+            rule(scene, &mut Hearing::new(CheckSettings::new(check, &options.settings)));
+        }
+    }
+}
+
 /// The report and the survey of a recording.
 fn report(intake: &Intake, threads: usize) -> String {
     let options = Options { threads: Some(threads), ..Options::default() };
@@ -279,6 +291,9 @@ fn report(intake: &Intake, threads: usize) -> String {
     let of_logs = report.systems.iter().filter(|system| system.has_only_logs());
     judge_pods(intake);
     let on_files = configuration::judge(intake.configurations());
+    if !on_files.is_empty() {
+        judge_logs(intake, &Options::default());
+    }
     for totals in of_logs.flat_map(|system| &system.checks) {
         assert!(
             totals.unknown == 0
@@ -303,4 +318,20 @@ fn pack(text: &str) -> Option<Vec<u8>> {
         bytes.extend(frame_bytes(line, lines.as_bytes()).ok()?);
     }
     Some(bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use nats_hindsight_verdict::check::{Check, Scan};
+
+    use super::{Options, judge_logs, open};
+
+    #[test]
+    #[should_panic(expected = "a defect in a rule")]
+    fn a_rule_that_fails_on_a_log_is_noticed() {
+        let mut options = Options::default();
+        let scan = Scan::only_logs(|_, _| panic!("a defect in a rule"));
+        options.checks[0] = Box::leak(Box::new(Check { scan, ..*options.checks[0] }));
+        judge_logs(&open(b"[7] 2026/03/02 10:00:00.000000 [INF] Starting nats-server\n"), &options);
+    }
 }

@@ -106,7 +106,7 @@ impl<'a> Analysis<'a> {
     /// Also checks a move to this release of nats-server, if there is one.
     #[doc(hidden)]
     pub fn with_target_release(mut self, target: Option<Release>) -> Self {
-        self.request.target = target.map(|Release(major, minor, patch)| (major, minor, patch));
+        self.request.target = target;
         self
     }
 

@@ -54,6 +54,14 @@ pub struct Diff {
     pub complete_before: bool,
     /// Whether everybody answered at the later moment.
     pub complete: bool,
+    /// How many epochs before the earlier moment `--quick` did not read; absent if there are none.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub skipped_before: Option<usize>,
+    /// The same for the later moment. Findings that need these epochs are missing.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub skipped: Option<usize>,
     /// Servers, services, streams and others that came, went or changed.
     pub changes: Vec<Change>,
     /// Findings that are new, over, out of sight, worse or better.
@@ -163,7 +171,8 @@ fn moment<'a>(
         return Ok(None);
     }
     // Lines that were logged after the last epoch belong to the end of the recording.
-    let to = (epochs.len() < system.epochs.len()).then(|| last.start());
+    let goes_on = epochs.len() < system.epochs.len() || last.skipped().last() > Some(&last.start());
+    let to = goes_on.then(|| last.start());
     let options = engine::Options { from: None, to, at: None, ..judging.clone() };
     let (report, verdicts) =
         engine::first_epochs(intake, system, epochs.len(), &options, progress)?;
@@ -195,6 +204,11 @@ fn open_after(report: &SystemReport, time: &str) -> Vec<Finding> {
 }
 
 impl Moment<'_> {
+    /// How many epochs of its history were not read, if any.
+    fn skipped(&self) -> Option<usize> {
+        self.report.skipped.as_ref().map(|it| it.earlier + it.between).filter(|count| *count > 0)
+    }
+
     /// The severity of a finding at this moment, or the worst in this range.
     fn severity(&self, finding: &Finding) -> Severity {
         let Some(begin) = &self.begin else { return finding.severity };
@@ -220,6 +234,8 @@ pub fn diff(before: &Moment<'_>, after: &Moment<'_>) -> Diff {
         after: after.epoch.time,
         complete_before: before.epoch.complete,
         complete: after.epoch.complete,
+        skipped_before: before.skipped(),
+        skipped: after.skipped(),
         changes: compare(&before.state, &after.state),
         findings: findings(before, after),
         rates: rates(before, after),

@@ -246,10 +246,6 @@ pub static LINKS: &[Link] = &[
     link(&[RollingRestart, ScaleIn, ScaleOut, ReplicaChange, StepDown, Deployment], PartOf, ANY),
 ];
 
-/// The errors that a text quotes. They have no time, so any time fits their causes.
-pub const QUOTED: &[Trouble] =
-    &[RequestFailed, PullFailed, ConnectFailed, StorageRefused, QuotedError];
-
 /// What happens at one moment, and is worth naming before a problem even without a link.
 pub const CHANGES: &[Trouble] = &[
     Reload,

@@ -122,7 +122,9 @@ impl<V> Disagreement<V> {
     /// Begins an epoch of a cluster, and notes which of its members are silent.
     pub(crate) fn observe(&mut self, cluster: &Cluster, context: &EpochContext) {
         self.begin(context);
-        self.silent.retain(|seat| !cluster.seats.values().any(|held| held == seat));
+        for seat in cluster.seats.values() {
+            self.silent.remove(seat);
+        }
         self.silent.extend(cluster.silent.keys().cloned());
     }
 

@@ -40,12 +40,14 @@ pub mod user;
 #[doc(hidden)]
 pub use configured::effects::state_effects;
 #[doc(hidden)]
-pub use configured::lines::with_lines;
+pub use configured::lines::SettingLines;
 #[doc(hidden)]
 pub use logged::kit::{asset as logged_asset, seat as logged_server};
 use nats_hindsight_verdict::{check, internal, releases, report, settings, verdict, words};
 #[doc(hidden)]
-pub use upgrade::readiness::readiness;
+pub use subjects::seat_of;
+#[doc(hidden)]
+pub use upgrade::readiness;
 
 use crate::check::Check;
 

@@ -37,7 +37,7 @@ pub(crate) fn server(cluster: &str, server: &str) -> Subject {
 }
 
 /// The seat of a server that answered.
-pub(crate) fn seat_of(id: &SmolStr, process: &Server) -> Subject {
+pub fn seat_of(id: &SmolStr, process: &Server) -> Subject {
     let cluster = process.cluster_name();
     server(cluster, process.seat().unwrap_or(id))
 }

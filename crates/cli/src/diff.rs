@@ -226,6 +226,14 @@ fn page(diff: &Diff, format: Format) -> String {
     if !diff.complete {
         let _ = writeln!(text, "The later epoch is incomplete: what it lacks may still be there.");
     }
+    if diff.skipped_before.or(diff.skipped).is_some() {
+        let [before, after] = [diff.skipped_before, diff.skipped].map(Option::unwrap_or_default);
+        let _ = writeln!(
+            text,
+            "Epochs were skipped, {before} before the earlier time and {after} before the later one: \
+             findings may be missing, or older than they seem."
+        );
+    }
     let _ = writeln!(text);
     for change in &diff.changes {
         let _ = writeln!(text, "{item}{}", format.prose(&change.says()));

@@ -3,7 +3,7 @@
 //! The comments on these types are the descriptions in the schemas.
 
 use nats_hindsight_analyzer::report::{
-    AccountValues, ConnectionValues, ConsumerValues, Finding, ServerValues, ServiceValues,
+    AccountValues, ConnectionValues, ConsumerValues, Finding, ServerValues, ServiceValues, Skipped,
     StreamValues, Table,
 };
 use nats_hindsight_analyzer::schema;
@@ -45,6 +45,9 @@ pub struct Shown<'a> {
     pub epoch: usize,
     /// Start of that epoch; null if the input does not say when it was made.
     pub time: Option<&'a str>,
+    /// The epochs that `--quick` did not read; absent if all were read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub skipped: Option<&'a Skipped>,
     /// The table, under its name.
     #[serde(flatten)]
     pub table: ShownTable<'a>,

@@ -80,11 +80,14 @@ impl Question<'_> {
         };
         // A file may hold many epochs.
         let wanted = self.needed.among(intake.epochs.iter().map(start_of).collect(), range);
-        intake.epochs.retain(|epoch| wanted.contains(&start_of(epoch)));
-        print_message(
-            "note",
-            "--quick judges only the selected time, so findings that need a longer history are missing",
-        );
+        let skipped = outline.keep(&mut intake, &|epoch| wanted.contains(&start_of(epoch)));
+        if skipped > 0 {
+            let all = skipped + intake.epochs.len();
+            let text = format!(
+                "--quick skipped {skipped} of {all} epochs, so findings that need a longer history are missing"
+            );
+            print_message("note", &text);
+        }
         Ok(Excerpt { intake, range, snapshots: outline.snapshots().map(str::to_owned).collect() })
     }
 }
@@ -93,6 +96,7 @@ fn start_of(epoch: &EpochIndex) -> EpochStart {
     EpochStart {
         series: format!("{} {}", epoch.head.collector.id, epoch.head.system),
         time: epoch.start(),
+        system: epoch.head.system.clone(),
     }
 }
 

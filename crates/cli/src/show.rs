@@ -115,7 +115,13 @@ impl Table {
         };
         let epoch = system.epochs.get(tables.epoch).filter(|epoch| !epoch.time_unknown);
         let time = epoch.map(|epoch| epoch.time.as_str());
-        Some(Shown { system: &system.system, epoch: tables.epoch, time, table })
+        Some(Shown {
+            system: &system.system,
+            epoch: tables.epoch,
+            time,
+            skipped: system.skipped.as_ref(),
+            table,
+        })
     }
 }
 
@@ -186,6 +192,10 @@ fn tables_as_text(systems: &[&SystemReport], kind: Kind, style: bool, has_others
             style,
             set.unwrap_or_else(columns),
         );
+        let table = match &system.skipped {
+            Some(skipped) => format!("{table}{}\n", skipped.says),
+            None => table,
+        };
         Some(if has_others || systems.len() > 1 {
             format!("System {}\n{table}", plain::Untrusted(&system.system))
         } else {

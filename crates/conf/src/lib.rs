@@ -23,7 +23,7 @@ pub use forms::{
 pub use server::{
     Container, Flaw, FlawKind, Form, Hole, HoleKind, MemoryLimit, Mount, ServerConfig,
 };
-pub use setting::{Origin, Place, Secret, Setting, Url, Value};
+pub use setting::{Origin, Place, Secret, Setting, Url, UserName, Value};
 pub use settings::keys;
 pub use settings::{KeySample, is_declared, key_samples};
 pub use syntax::{DigestSource, DigestStyle};

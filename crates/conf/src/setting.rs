@@ -32,6 +32,25 @@ pub struct Setting {
     pub place: Place,
     pub origin: Origin,
     pub children: Vec<Setting>,
+    /// For a `user` or an `nkey`, so that it can be compared with the one that a log names. Copies do not have it.
+    #[serde(skip)]
+    pub user_name: Option<UserName>,
+}
+
+/// The name of a user. It can be compared, but neither shown nor stored.
+#[derive(Clone, PartialEq, Eq)]
+pub struct UserName(SmolStr);
+
+impl UserName {
+    pub fn new(name: &str) -> Self {
+        Self(name.into())
+    }
+}
+
+impl fmt::Debug for UserName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("UserName").finish_non_exhaustive()
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

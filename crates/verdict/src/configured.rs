@@ -1,5 +1,6 @@
 //! How a check judges the configuration of servers, and a move to another release.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
@@ -8,6 +9,7 @@ use nats_hindsight_model::conf::{Place, ServerConfig, Setting, Value as Declared
 use serde_json::{Map, Value};
 use smol_str::SmolStr;
 
+use crate::releases::Release;
 use crate::report::{Evidence, Severity, Subject};
 use crate::settings::CheckSettings;
 use crate::verdict::Claim;
@@ -15,9 +17,6 @@ use crate::words;
 
 /// The endpoint of evidence from a configuration.
 pub const CONFIG: &str = "CONFIG";
-
-/// Major, minor and patch.
-pub type Release = (u64, u64, u64);
 
 /// It is a pure function, like the rest of a check. It returns nothing for a subject that it does not apply to.
 pub type ConfigRule = fn(&Setup<'_>) -> Vec<ConfigVerdict>;
@@ -36,6 +35,15 @@ pub struct Setup<'a> {
     /// `--target-release`.
     pub target: Option<Release>,
     pub settings: CheckSettings<'a>,
+    /// For each of `servers`. The first check that needs it fills it in for the others.
+    pub release_matches: &'a OnceCell<Vec<Vec<ReleaseMatch>>>,
+}
+
+/// The lines of one configuration that a rule of the release data is about.
+pub struct ReleaseMatch {
+    /// Its position among the rules on settings.
+    pub rule: usize,
+    pub lines: Vec<Evidence>,
 }
 
 pub struct ConfiguredServer<'a> {

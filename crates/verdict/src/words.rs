@@ -156,6 +156,12 @@ pub fn minute_beside(time: &str, beside: &str) -> String {
     spoken(time, beside, clock)
 }
 
+/// Refers to the last epoch of a report, which is not the end of the recording if later ones were skipped.
+#[doc(hidden)]
+pub const fn at_the_end(ends_early: bool) -> &'static str {
+    if ends_early { "in the last epoch read" } else { "at the end" }
+}
+
 /// From when to when: `21 Nov 2026, 12:20:55 to 12:22:31 UTC`.
 pub fn time_range(from: &str, to: &str) -> String {
     time_range_in(from, to, "UTC")

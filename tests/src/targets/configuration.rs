@@ -1,10 +1,13 @@
 //! The fuzz target for server configuration, and its composed seeds.
 
+use std::cell::OnceCell;
+
 use nats_hindsight_analyzer::engine::Options;
 use nats_hindsight_analyzer::report::Subject;
 use nats_hindsight_analyzer::settings::CheckSettings;
 use nats_hindsight_conf::{Content, Encoding, Input, ServerConfig, read};
 use nats_hindsight_verdict::configured::{ConfiguredServer, Setup};
+use nats_hindsight_verdict::releases::Release;
 
 /// Any text, read as server configuration. What follows a form feed is a second file, which the first can include.
 /// The result does not depend on the order of the files.
@@ -46,7 +49,8 @@ pub(super) fn judge(configs: &[ServerConfig]) -> Vec<&'static str> {
             running: &[],
             view: None,
             time: None,
-            target: Some((2, 12, 0)),
+            target: Some(Release(2, 12, 0)),
+            release_matches: &OnceCell::new(),
             settings,
         });
         codes.push(check.code);

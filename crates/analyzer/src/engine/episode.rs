@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use nats_hindsight_model::intake::UNKNOWN_TIME;
-use nats_hindsight_verdict::internal::{Circumstances, Trouble};
+use nats_hindsight_verdict::internal::{Circumstances, Timing, Trouble};
 use serde_json::Value;
 
 use crate::check::Check;
@@ -53,6 +53,14 @@ pub(super) struct Span {
     pub(super) closed: Option<Closed>,
     /// The server by whose clock its times are, if they cannot be compared with the others.
     pub(super) clock: Option<String>,
+}
+
+/// What a source without times declares instead of a span.
+#[derive(Clone, Copy)]
+pub(super) struct Undated<'a> {
+    pub(super) timing: Timing,
+    /// The last epoch, for which its episodes count.
+    pub(super) last: &'a EpochRow,
 }
 
 /// When something began and ended, in milliseconds since 1970.
@@ -184,15 +192,16 @@ impl Episode {
         }
     }
 
-    /// An episode from evidence without a time, which counts for the last epoch. `key` tells it from others about its subject.
+    /// An episode from evidence without a time. `key` tells it from others about its subject.
     pub(super) fn timeless(
         check: &'static Check,
         subject: Subject,
         severity: Severity,
-        claim: Claim,
+        mut claim: Claim,
         key: &str,
-        last: &EpochRow,
+        Undated { timing, last }: Undated<'_>,
     ) -> Self {
+        claim.circumstances_mut().timing = timing;
         let epoch = last.index;
         let moment = Moment { epoch, time: last.time.clone(), at: Some(rfc3339(UNKNOWN_TIME)) };
         let earlier = epoch.checked_sub(1).map(|last| VerdictRun(0, last, UNKNOWN));
@@ -205,12 +214,6 @@ impl Episode {
 
     pub(super) const fn circumstances(&self) -> &Circumstances {
         self.claim.circumstances()
-    }
-
-    /// Whether only a configuration shows it, so that it has no time.
-    pub(super) fn is_from_file(&self) -> bool {
-        self.check.config_rule().is_some()
-            && self.span.opened.moment.at.as_deref().is_some_and(crate::words::is_unknown)
     }
 
     pub(super) fn trouble(&self) -> Trouble {

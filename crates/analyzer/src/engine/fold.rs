@@ -137,7 +137,8 @@ impl<'a> Fold<'a> {
                 _ => None,
             };
             let updated_details = judgement.updated_details.get(&*subject);
-            let placed = PlacedVerdict { members: &members, updated_details, why, ..placed };
+            let members = members.as_deref().unwrap_or_default();
+            let placed = PlacedVerdict { members, updated_details, why, ..placed };
             let number = self.numbers.of(subject);
             self.count(check, epoch, &[number], &verdict, why);
             let intervals = &mut self.intervals[check];

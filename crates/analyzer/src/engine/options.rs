@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_model::order::Order as _;
-use nats_hindsight_verdict::configured::Release;
+use nats_hindsight_verdict::releases::Release;
 
 use super::stopwatch::Stopwatch;
 use crate::check::Check;

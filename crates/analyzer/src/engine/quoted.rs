@@ -6,9 +6,10 @@ use nats_hindsight_model::intake::{TextErrors, UNKNOWN_TIME};
 use nats_hindsight_verdict::quoted::{ErrorFinding, OtherFinding, State};
 
 use super::conclude::{Context, Episodes, Source};
-use super::episode::Episode;
+use super::episode::{Episode, Undated};
 use super::fold::Fold;
 use crate::check::Check;
+use crate::internal::Timing;
 use crate::report::{
     CheckTotals, EpochRow, Evidence, Sentence, Severity, SourceCoverage, SystemReport, digest,
     rfc3339,
@@ -53,10 +54,11 @@ impl<'a> Errors<'a> {
     fn episode(&self, check: &'static Check, found: ErrorFinding) -> Episode {
         let ErrorFinding { key, subject, severity, claim, details, evidence } = found;
         let epoch = self.last.index;
+        let undated = Undated { timing: Timing::Reported, last: self.last };
         Episode {
             details,
             evidence: evidence.into_iter().map(|fact| Evidence { epoch, ..fact }).collect(),
-            ..Episode::timeless(check, subject, severity, claim, &key, self.last)
+            ..Episode::timeless(check, subject, severity, claim, &key, undated)
         }
     }
 }

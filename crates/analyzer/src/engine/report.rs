@@ -52,10 +52,13 @@ impl Fold<'_> {
         let range = Range::of(self.options, epochs);
         let end = epochs.last().map_or("", |epoch| &epoch.time);
         let logs = evidence.logs.map(|logs| Logs::new(logs, epochs, self));
-        let context = Context {
+        let skipped = overview::skipped_around(&evidence.recorded);
+        let mut context = Context {
             scene: logs.as_ref().and_then(Logs::aligned_scene),
             ..self.context(&range, epochs.len(), end)
         };
+        // What the first epoch of an excerpt shows need not have been there all along.
+        context.start_ms.take_if(|_| skipped.as_ref().is_some_and(|it| it.earlier > 0));
         let uuid = |at: usize| epochs.get(at).map(|row| row.uuid.as_str());
         let mut episodes = self.episodes(&Epochs { count: epochs.len(), uuid: &uuid });
         places::complete(&mut episodes, &evidence.recorded);
@@ -66,6 +69,7 @@ impl Fold<'_> {
             findings: conclusion.findings,
             diagnosis: conclusion.diagnosis,
             coverage,
+            skipped,
             ..self.describe(evidence, &range)
         };
         report.exceptions.extend(conclusion.exceptions);

@@ -31,7 +31,7 @@ pub(super) fn keep_decided(judgement: &mut Judgement, [least, most]: [Judgement;
     }
     for (subject, claim) in undecided {
         let verdict = Verdict::Unknown { reason: Reason::Rounded, hides: Vec::new(), closes: None };
-        judgement.verdicts.push((Arc::clone(&subject), verdict, Vec::new()));
+        judgement.verdicts.push((Arc::clone(&subject), verdict, None));
         judgement.suspicions.push((subject, Suspicion::perhaps(&claim, PROOF)));
     }
 }

@@ -1,6 +1,6 @@
 //! What a fault in a configuration can explain. A file has no time, so the kind of the effect has to fit instead.
 
-use crate::internal::{LOG, Trouble};
+use crate::internal::{Circumstances, LOG, Logins, Trouble};
 use crate::report::Evidence;
 
 /// The faults in a configuration that can be causes.
@@ -41,6 +41,7 @@ const LOGGED_AS: &[(&str, &[&str])] = &[
 pub struct Observed<'a> {
     pub trouble: Trouble,
     pub kind: &'a str,
+    pub logins: Option<&'a Logins>,
     pub evidence: &'a [Evidence],
     /// Whether it is a condition that has ended.
     pub is_cured: bool,
@@ -63,13 +64,28 @@ impl Observed<'_> {
         names.any(|name| name.len() == 56 && name.starts_with('N'))
     }
 
+    /// Whether the logins that failed are those that a fault concerns.
+    fn is_among(&self, concerned: &Logins) -> bool {
+        match (concerned, self.logins) {
+            (Logins::WithToken, failed) => failed.is_none(),
+            (Logins::Of(users), Some(Logins::Of(failed))) => {
+                failed.iter().all(|it| users.contains(it))
+            }
+            (Logins::OtherThan(users), Some(Logins::Of(failed))) => {
+                !failed.iter().any(|it| users.contains(it))
+            }
+            _ => false,
+        }
+    }
+
     fn quotes(&self, words: &str) -> bool {
         self.evidence.iter().any(|it| it.value.as_str().is_some_and(|line| line.contains(words)))
     }
 }
 
 /// Whether a fault of this class and kind fits an effect to which the table of causes links it.
-pub fn setting_explains(cause: Trouble, kind: &str, effect: &Observed<'_>) -> bool {
+pub fn setting_explains(cause: Trouble, fault: &Circumstances, effect: &Observed<'_>) -> bool {
+    let kind = fault.kind.as_str();
     if cause == Trouble::StoreSetting {
         return effect.kind == "lost";
     }
@@ -85,7 +101,10 @@ pub fn setting_explains(cause: Trouble, kind: &str, effect: &Observed<'_>) -> bo
                 && kind.split('_').any(|word| word == "port")
                     == effect.quotes("address already in use")
         }
-        (Trouble::LoginSetting, _) => effect.kind == "Authentication Failure",
+        (Trouble::LoginSetting, _) => {
+            effect.kind == "Authentication Failure"
+                && fault.logins.as_ref().is_some_and(|it| effect.is_among(it))
+        }
         // A server takes a route on its client port for a client.
         (Trouble::RouteSetting, Trouble::ClientRejected | Trouble::LoggedError) => {
             kind == "route_port" && effect.is_about_a_route()

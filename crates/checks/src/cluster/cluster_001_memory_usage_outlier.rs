@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::kit::{
-    Bad, Hidden, Judged, MEMORY_USERS, ON_SERVERS, Outcome, RowCheck, Seen, WITH_STREAMS,
-    neighbours, per_cluster, scan, with_columns,
+    Bad, Hidden, Judged, LISTED_SERVERS, MEMORY_USERS, ON_SERVERS, Outcome, RowCheck, Seen,
+    WITH_STREAMS, neighbours, per_cluster, scan, with_columns,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -91,7 +91,8 @@ impl RowCheck for MemoryUsageOutlier {
                 .detail(used.as_str())
                 .same_as("HINT_007");
         let summary = format!("the server uses {used} on the other servers of its cluster");
-        let others: Vec<Value> = neighbours(server).filter_map(|other| load(&other)).collect();
+        let others: Vec<Value> =
+            neighbours(server).take(LISTED_SERVERS).filter_map(|other| load(&other)).collect();
         Bad::new(Severity::Info, claim, summary)
             .columns(vec![
                 server::MEMORY.declared(),

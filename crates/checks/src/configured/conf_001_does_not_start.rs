@@ -7,10 +7,10 @@ mod options;
 use nats_hindsight_model::conf::Setting;
 use nats_hindsight_verdict::configured::ConfigFinding;
 
-use super::ON_CONFIGURATION;
 use super::one_server::{OneServer, judge_each, step_at};
 use crate::check::{Check, Scan};
 use crate::internal::Trouble;
+use crate::kit::WITHOUT_REPLIES;
 use crate::report::Severity;
 use crate::verdict::{Claim, Phrase, Verb};
 
@@ -23,7 +23,7 @@ pub(super) static CHECK: Check = Check {
         .finds(Trouble::StartSetting)
         .or_by_kind(&[("unreadable_excerpt", Trouble::Configuration)]),
     page: include_str!("conf_001_does_not_start.md"),
-    ..ON_CONFIGURATION
+    ..WITHOUT_REPLIES
 };
 
 fn judge(one: &OneServer<'_>) -> Vec<ConfigFinding> {

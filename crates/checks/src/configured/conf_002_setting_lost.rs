@@ -1,14 +1,17 @@
 //! `CONF_002`: a setting is lost, or is not read as it was meant.
 
-use nats_hindsight_model::conf::{Flaw, FlawKind, Form, Place};
+use std::collections::BTreeSet;
+
+use nats_hindsight_model::conf::{Flaw, FlawKind, Form, Place, Value};
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Server, server};
 use nats_hindsight_verdict::configured::ConfigFinding;
 use smol_str::SmolStr;
 
+use super::credentials::{Users, logins};
 use super::one_server::{OneServer, SECOND, judge_each, key_in_words, step_at};
 use crate::check::Check;
-use crate::internal::{Role, Trouble};
+use crate::internal::{Logins, Role, Trouble};
 use crate::kit::{Bad, Judged, ON_SERVERS, Outcome, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::verdict::{Claim, Judging, Phrase, Verb};
@@ -40,6 +43,24 @@ const LOGIN_KEYS: [&str; 5] = ["users", "user", "password", "token", "nkey"];
 
 const FIND_STREAMS: &str = "before you restart the server, check which directory has the streams, because a changed store_dir does not move them";
 
+/// The settings on which stored data depends, each with what to do when a correction changes the value in effect.
+const PRECAUTIONS: [(&str, &str); 4] = [
+    ("config.cluster.name", "; this renames a running cluster, so back up its streams first"),
+    (
+        "jetstream.key",
+        "; set prev_key to the value that is in effect now, or the existing store cannot be decrypted",
+    ),
+    ("jetstream.store_dir", "; the server does not move its streams to a new directory"),
+    (
+        "server_name",
+        "; a JetStream cluster takes a renamed server for a new peer, so back up its streams first",
+    ),
+];
+
+fn precaution(flaw: &Flaw) -> &'static str {
+    PRECAUTIONS.iter().find(|(key, _)| *key == flaw.key).map_or("", |(_, words)| words)
+}
+
 /// Most lost settings in a sentence.
 const NAMED: usize = 4;
 
@@ -47,13 +68,27 @@ const NAMED: usize = 4;
 const MILLION_SECONDS: i64 = 1_000_000 * SECOND;
 
 fn judge(one: &OneServer<'_>) -> Vec<ConfigFinding> {
-    one.config
-        .flaws
+    let flaws = &one.config.flaws;
+    let mut users: Vec<_> = Users::of_clients(one.config).by_name.into_values().collect();
+    let defined: Option<_> = users.iter().map(|it| it.name.user_name.clone()).collect();
+    let literal: BTreeSet<_> = flaws
         .iter()
-        .filter_map(|flaw| {
-            Some(finding(one, flaw)?.key(flaw.key.as_str()).detail("setting", flaw.key.as_str()))
-        })
-        .collect()
+        .filter(|it| it.kind == FlawKind::UnexpandedVariable)
+        .map(|it| &it.place)
+        .collect();
+    users.retain(|user| {
+        user.password.is_some_and(|it| it.value == Value::Unknown && literal.contains(&it.place))
+    });
+    let (with_literal_secret, undefined) = (logins(&users), defined.map(Logins::OtherThan));
+    let of_flaw = |flaw: &Flaw| {
+        let mut found = finding(one, flaw)?;
+        found.claim.circumstances_mut().logins = match flaw.key.rsplit('.').next() {
+            Some("password" | "token") => Some(with_literal_secret.clone()),
+            _ => undefined.clone(),
+        };
+        Some(found.key(flaw.key.as_str()).detail("setting", flaw.key.as_str()))
+    };
+    flaws.iter().filter_map(of_flaw).collect()
 }
 
 fn finding(one: &OneServer<'_>, flaw: &Flaw) -> Option<ConfigFinding> {
@@ -66,7 +101,9 @@ fn finding(one: &OneServer<'_>, flaw: &Flaw) -> Option<ConfigFinding> {
     Some(match &flaw.kind {
         FlawKind::Replaced { earlier, lost } => replaced(one, flaw, earlier, lost),
         FlawKind::Aliases { other } => {
-            let step = step("keep either this value or the one at ").name(&other.to_string());
+            let step = step("keep either this value or the one at ")
+                .name(&other.to_string())
+                .text(precaution(flaw));
             let claim =
                 Claim::new(Verb::HAVE, format!("two values for {key} under different names"), step)
                     .detail("the server picks one at random each time it loads the file");
@@ -101,7 +138,7 @@ fn finding(one: &OneServer<'_>, flaw: &Flaw) -> Option<ConfigFinding> {
         FlawKind::IgnoredByChart { instead } => {
             let step = step(&format!(
                 "move the value to {instead}, and compare the output of `helm template` before you upgrade"
-            ));
+            )).text(precaution(flaw));
             let claim = Claim::new(
                 Verb::HAVE,
                 format!("the Helm value {key}, which the chart ignores"),
@@ -123,7 +160,7 @@ fn unexpanded(flaw: &Flaw, is_of_chart: bool) -> Claim {
         "$NAME without quotes or braces"
     };
     let remedy = format!("put the whole {value} in one variable, and write it as {notation}");
-    let step = step_at(&flaw.place, &remedy);
+    let step = step_at(&flaw.place, &remedy).text(precaution(flaw));
     let claim = Claim::new(Verb::HAVE, format!("a variable in {key} that is not expanded"), step)
         .detail("in quotes or inside a longer value, it is literal text")
         .concluded("this holds unless the dollar sign is meant literally, or another program fills in the file first");

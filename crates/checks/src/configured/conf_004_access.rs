@@ -3,10 +3,10 @@
 use nats_hindsight_model::conf::{Setting, Value};
 use nats_hindsight_verdict::configured::ConfigFinding;
 
-use super::ON_CONFIGURATION;
 use super::one_server::{OneServer, is_user, judge_each, step_at};
 use crate::check::{Check, Scan};
 use crate::internal::{Role, Trouble};
+use crate::kit::WITHOUT_REPLIES;
 use crate::report::Severity;
 use crate::verdict::{Claim, Phrase, Verb};
 
@@ -22,7 +22,7 @@ pub(super) static CHECK: Check = Check {
         ])
         .role(Role::Advisory),
     page: include_str!("conf_004_access.md"),
-    ..ON_CONFIGURATION
+    ..WITHOUT_REPLIES
 };
 
 const ADMIT: Verb = Verb::state("admits", "admit", "admitted");

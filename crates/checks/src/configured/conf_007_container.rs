@@ -3,10 +3,10 @@
 use nats_hindsight_model::conf::Value;
 use nats_hindsight_verdict::configured::{ConfigVerdict, Setup, shown};
 
-use super::ON_CONFIGURATION;
 use super::one_server::{DEFAULT_LAME_DUCK_DURATION, OneServer, SECOND, step_at};
 use crate::check::{Check, Scan};
 use crate::internal::{Role, Trouble};
+use crate::kit::WITHOUT_REPLIES;
 use crate::report::Severity;
 use crate::verdict::{Claim, Verb};
 
@@ -17,7 +17,7 @@ pub(super) static CHECK: Check = Check {
     severity: Severity::Info,
     scan: Scan::only_configuration(judge, &[]).finds(Trouble::Configuration).role(Role::Risk),
     page: include_str!("conf_007_container.md"),
-    ..ON_CONFIGURATION
+    ..WITHOUT_REPLIES
 };
 
 fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {

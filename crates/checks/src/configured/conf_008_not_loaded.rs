@@ -3,10 +3,10 @@
 use nats_hindsight_model::conf::{Form, ServerConfig};
 use nats_hindsight_verdict::configured::{ConfigFinding, ConfigVerdict, Process, Setup, shown};
 
-use super::ON_CONFIGURATION;
 use super::reported::{Difference, differences, is_stale};
 use crate::check::{Check, Scan};
 use crate::internal::{Role, Trouble};
+use crate::kit::WITHOUT_REPLIES;
 use crate::report::Severity;
 use crate::verdict::{Claim, Phrase, Verb};
 
@@ -16,7 +16,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server does not run the configuration that is in its file",
     scan: Scan::only_configuration(judge, &[]).finds(Trouble::Configuration).role(Role::Risk),
     page: include_str!("conf_008_not_loaded.md"),
-    ..ON_CONFIGURATION
+    ..WITHOUT_REPLIES
 };
 
 /// Most settings in a sentence.

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_model::conf::{Secret, ServerConfig, Setting, Value};
 
+use crate::internal::Logins;
+
 pub(super) const GLOBAL_ACCOUNT: &str = "$G";
 
 #[derive(Clone, Copy)]
@@ -65,6 +67,13 @@ impl<'a> Users<'a> {
                 User { name, password: entry.get("password"), account },
             );
         }
+    }
+}
+
+pub(super) fn logins(users: &[User<'_>]) -> Logins {
+    match users {
+        [only] if only.name.name == "token" => Logins::WithToken,
+        _ => Logins::Of(users.iter().filter_map(|it| it.name.user_name.clone()).collect()),
     }
 }
 

@@ -17,8 +17,7 @@ pub(crate) mod listeners;
 pub(crate) mod one_server;
 mod reported;
 
-use crate::check::{Check, Scan};
-use crate::report::Severity;
+use crate::check::Check;
 
 pub(crate) const CHECKS: &[&Check] = &[
     &conf_001_does_not_start::CHECK,
@@ -30,18 +29,3 @@ pub(crate) const CHECKS: &[&Check] = &[
     &conf_007_container::CHECK,
     &conf_008_not_loaded::CHECK,
 ];
-
-/// What all of them declare.
-pub(crate) const ON_CONFIGURATION: Check = Check {
-    code: "",
-    slug: "",
-    title: "",
-    severity: Severity::Warning,
-    category: "Consistency",
-    subject: "server",
-    required: &[],
-    enriching: &[],
-    thresholds: &[],
-    scan: Scan::Epoch(|_, _| ()),
-    page: "",
-};

@@ -44,6 +44,7 @@ pub(crate) struct Attendance {
     without_jetstream: BTreeSet<SmolStr>,
     /// Cluster of each known server.
     clusters: BTreeMap<SmolStr, SmolStr>,
+    has_several_clusters: bool,
     /// Names of the streams that responses of the JetStream API tell of.
     pasted: BTreeSet<SmolStr>,
     /// The client connections of all servers that answered.
@@ -103,6 +104,7 @@ impl Attendance {
                 all.clusters.entry(name).or_insert(cluster);
             }
         }
+        all.has_several_clusters = all.clusters.values().min() != all.clusters.values().max();
         all.note_farewells(&census, &events);
         all.note_members(view, &census);
         all
@@ -193,16 +195,13 @@ impl Attendance {
 
     /// The cluster of a server. One that nobody knows is in the only cluster that there is.
     pub(crate) fn cluster(&self, server: &str) -> Option<&SmolStr> {
-        let only = || {
-            let first = self.clusters.values().next()?;
-            self.clusters.values().all(|cluster| cluster == first).then_some(first)
-        };
+        let only = || self.clusters.values().next().filter(|_| !self.has_several_clusters);
         self.clusters.get(server).or_else(only)
     }
 
     /// Whether the known servers are in more than one cluster.
     pub(crate) fn has_several_clusters(&self) -> bool {
-        self.clusters.values().min() != self.clusters.values().max()
+        self.has_several_clusters
     }
 
     /// The version of a server that answered.

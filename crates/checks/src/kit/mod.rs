@@ -94,7 +94,7 @@ pub(crate) use level::{Level, Open};
 pub(crate) use link::Link;
 pub(crate) use member::SILENT_AFTER;
 pub(crate) use meta::{MetaMember, ON_META_GROUPS};
-pub(crate) use neighbours::{neighbours, per_cluster};
+pub(crate) use neighbours::{LISTED_SERVERS, neighbours, per_cluster};
 pub(crate) use outcome::{Bad, Gain, Judged, Outcome, report};
 pub(crate) use process::scan_processes;
 pub(crate) use programs::{Measured, Programs, client_named};
@@ -103,7 +103,9 @@ pub(crate) use quorum_findings::{explained, silence};
 pub(crate) use raft::ON_RAFT_GROUPS;
 pub(crate) use routes::{Mesh, ON_ROUTES, Pair, RouteCheck, scan_routes};
 pub(crate) use rows::{scan, scan_both};
-pub(crate) use server::{ON_CLIENTS, ON_HEALTH, ON_SERVER_LOAD, ON_SERVER_STREAMS, ON_SERVERS};
+pub(crate) use server::{
+    ON_CLIENTS, ON_HEALTH, ON_SERVER_LOAD, ON_SERVER_STREAMS, ON_SERVERS, WITHOUT_REPLIES,
+};
 pub(crate) use shrinking::how_to_shrink;
 pub(crate) use storage::{Storage, WITH_STREAMS};
 pub(crate) use stream::{ON_STREAMS, member_count, stored_bytes};

@@ -8,6 +8,9 @@ use std::sync::{Mutex, PoisonError};
 use super::entries::{Entity, Seen};
 use crate::report::Subject;
 
+/// Most other servers that one verdict lists. Each server of a cluster may have such a verdict.
+pub(crate) const LISTED_SERVERS: usize = 100;
+
 /// The results of [`per_cluster`] in one epoch, by function and by the first server of the cluster.
 #[derive(Default)]
 pub(super) struct ClusterSummaries(Mutex<BTreeMap<(TypeId, usize), Vec<AnySummary>>>);

@@ -40,6 +40,10 @@ pub(crate) const ON_SERVERS: Check = Check {
     page: "",
 };
 
+/// What the checks on servers declare that judge other evidence, such as logs or configuration.
+pub(crate) const WITHOUT_REPLIES: Check =
+    Check { category: "Consistency", required: &[], enriching: &[], ..ON_SERVERS };
+
 /// What checks declare that only need what a server uses and counts: STATSZ has that, too.
 pub(crate) const ON_SERVER_LOAD: Check =
     Check { required: &[&[Endpoint::VARZ, Endpoint::STATSZ]], ..ON_SERVERS };

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use nats_hindsight_model::conf::UserName;
 use nats_hindsight_model::logs::{Burst, Kind, Link, Scene, Server};
 
 use super::kit::{MINUTE, at_least, error, first, happened, seat};
 use crate::conn::conn_003_connection_stopped::LEAST;
 use crate::conn::reasons::{Harmless, ending};
-use crate::internal::Relation;
+use crate::internal::{Logins, Relation};
 use crate::report::{Sentence, Severity};
 use crate::server::{server_004_slow_consumers as slow, server_013_stalled_clients as stalls};
 use crate::subjects::account;
@@ -187,6 +188,7 @@ pub(crate) fn rejected(scene: &Scene, out: &mut Hearing<'_>) {
         .together(format!("{noun}s"))
         .detail(Phrase::from(format!("{reason}, ")).sentence(&named));
         let claim = match burst.kind {
+            Kind::AuthFailed => with_user(claim, burst),
             Kind::MaxConnections => claim.related(Relation::LimitedBy, [seat(server)]),
             Kind::AccountLimit => {
                 claim.related(Relation::LimitedBy, [account(&burst.about.account)])
@@ -204,6 +206,15 @@ pub(crate) fn rejected(scene: &Scene, out: &mut Hearing<'_>) {
     {
         out.tell(denied(server, burst, out.settings.count(&LEAST)));
     }
+}
+
+/// Declares the user that was rejected most often. A line without a user may have the name of the client instead.
+fn with_user(mut claim: Claim, burst: &Burst) -> Claim {
+    let names_user = ["User \"", "Nkey \""].iter().any(|it| burst.first.text.contains(it));
+    if names_user && let Some(name) = burst.names.values().first() {
+        claim.circumstances_mut().logins = Some(Logins::Of([UserName::new(name)].into()));
+    }
+    claim
 }
 
 /// The class of a burst is the subject that no consumer works without, if that is what was denied.

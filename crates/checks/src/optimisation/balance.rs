@@ -1,9 +1,13 @@
 //! One comparison of a server with the others of its cluster, for all checks on balance.
 
+use std::sync::Arc;
+
+use jiff::Timestamp;
 use nats_hindsight_model::rows::tables::{Server, server};
 use serde_json::Value;
+use smol_str::SmolStr;
 
-use crate::kit::{Bad, Hidden, Open, Seen, neighbours, per_cluster};
+use crate::kit::{Bad, Hidden, LISTED_SERVERS, Open, Seen, per_cluster};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Judging, millis_between};
@@ -51,13 +55,6 @@ impl<'a> Members<'a> {
         Ok((count >= 3).then_some(Self { own, condition }))
     }
 
-    /// All of them, the server itself first.
-    pub(super) fn iter(&self) -> impl Iterator<Item = Seen<'a, Server>> {
-        let others =
-            neighbours(self.own).filter(|one| matches!(self.condition.holds(one), Ok(true)));
-        self.own.other(self.own.subject()).into_iter().chain(others)
-    }
-
     /// The average of a value that depends only on the rows of a server.
     pub(super) fn average(
         &self,
@@ -69,28 +66,61 @@ impl<'a> Members<'a> {
         })
     }
 
-    /// The value of each, that of the server itself first.
-    pub(super) fn values(
+    /// Compares the server with the others by a value that depends only on the rows of a server.
+    pub(super) fn compare(
         &self,
-        value: impl Fn(&Seen<'a, Server>) -> Result<u64, Hidden>,
-    ) -> Result<Vec<u64>, Hidden> {
-        self.iter().map(|one| value(&one)).collect()
+        value: impl Fn(&Seen<'_, Server>) -> Result<u64, Hidden> + 'static,
+    ) -> Result<Comparison, Hidden> {
+        let load = move |one: &Seen<'_, Server>| -> Result<Load, Hidden> {
+            let start = one.get(server::START).ok();
+            Ok(Load { server: one.name().clone(), value: value(one)?, start })
+        };
+        let own = load(self.own)?;
+        let listed = per_cluster(self.own, self.condition, move |all, condition| {
+            let members = all.iter().filter(|one| matches!(condition.holds(one), Ok(true)));
+            members.map(load).collect::<Result<_, _>>().map(listed)
+        })?;
+        Ok(Comparison { own, listed })
+    }
+}
+
+/// The value of one member.
+pub(super) struct Load {
+    pub(super) server: SmolStr,
+    pub(super) value: u64,
+    start: Option<Timestamp>,
+}
+
+/// A server beside the members of its cluster.
+pub(super) struct Comparison {
+    own: Load,
+    listed: Arc<[Load]>,
+}
+
+/// Of a very large cluster, the members that a finding depends on: the emptiest ones and the youngest.
+fn listed(mut all: Vec<Load>) -> Arc<[Load]> {
+    if all.len() > LISTED_SERVERS {
+        all.sort_by_key(|one| one.value);
+        let youngest = all.drain(LISTED_SERVERS - 1..).max_by_key(|one| one.start);
+        all.extend(youngest);
+    }
+    all.into()
+}
+
+impl Comparison {
+    pub(super) fn others(&self) -> impl Iterator<Item = &Load> {
+        self.listed.iter().filter(|one| one.server != self.own.server)
     }
 
-    /// Clients and leaders leave a server that restarts, and do not return by themselves.
-    fn cause(&self, values: &[u64]) -> &'static str {
-        let emptiest =
-            self.iter().zip(values).min_by_key(|(_, value)| **value).map(|(one, _)| one.name());
-        let youngest =
-            self.iter().max_by_key(|one| one.get(server::START).ok()).map(|one| one.name());
-        if emptiest == youngest { "after_restart" } else { "unknown" }
-    }
-
-    /// The finding about the server itself, with the values of all.
-    pub(super) fn finding(&self, claim: Claim, values: &[u64]) -> Bad {
-        let all: Value =
-            self.iter().zip(values).map(|(one, value)| (one.name().as_str(), *value)).collect();
-        Bad::of(Severity::Info, claim).detail("servers", all).detail("cause", self.cause(values))
+    /// The finding about the server itself, with the values of the others.
+    pub(super) fn finding(&self, claim: Claim) -> Bad {
+        let all = || std::iter::once(&self.own).chain(self.others());
+        // Clients and leaders leave a server that restarts, and do not return by themselves.
+        let emptiest = all().min_by_key(|one| one.value).map(|one| &one.server);
+        let youngest = all().max_by_key(|one| one.start).map(|one| &one.server);
+        let cause = if emptiest == youngest { "after_restart" } else { "unknown" };
+        let values: Value = all().map(|one| (one.server.as_str(), one.value)).collect();
+        Bad::of(Severity::Info, claim).detail("servers", values).detail("cause", cause)
     }
 }
 

@@ -66,8 +66,8 @@ impl RowCheck for UnevenLeaderDistribution {
         )
         .run(Command::new("nats server report jetstream"))
         .detail(format!("{}, where {} would be fair", number(led), number(fair)));
-        let values = members.values(|one| Ok(leaders(one).map_or(0, |(led, _)| led)))?;
-        members.finding(claim, &values).detail("fair", fair).into()
+        let compared = members.compare(|one| Ok(leaders(one).map_or(0, |(led, _)| led)))?;
+        compared.finding(claim).detail("fair", fair).into()
     }
 }
 

@@ -64,6 +64,6 @@ impl RowCheck for ConnectionHotspot {
             .breakdown(seen.most_connections(own))
             .run(Command::new("nats server report connections --host={server}"))
             .detail(format!("{}, against an average of {}", number(own), number(average)));
-        members.finding(claim, &members.values(connections)?).into()
+        members.compare(connections)?.finding(claim).into()
     }
 }

@@ -66,7 +66,7 @@ impl RowCheck for SubscriptionHotspot {
             .breakdown(seen.most_subscriptions(own))
             .run(Command::new("nats server report connections --host={server} --sort=subs"))
             .detail(format!("{}, against an average of {}", number(own), number(average)));
-        members.finding(claim, &members.values(own_subscriptions)?).into()
+        members.compare(own_subscriptions)?.finding(claim).into()
     }
 }
 

@@ -53,7 +53,7 @@ impl RowCheck for StreamReplicaCountImbalance {
         let claim = Claim::new(Verb::HAVE, "far more stream replicas than its peers", step)
             .run(Command::new("nats server report jetstream"))
             .detail(format!("{}, against an average of {}", number(own), number(average)));
-        members.finding(claim, &members.values(streams)?).into()
+        members.compare(streams)?.finding(claim).into()
     }
 }
 

@@ -62,6 +62,6 @@ impl RowCheck for JetstreamStorageSkew {
             .breakdown(seen.largest_streams(Storage::File))
             .run(Command::new("nats server report jetstream"))
             .detail(format!("{}, against an average of {}", bytes(own), bytes(average)));
-        members.finding(claim, &members.values(storage)?).into()
+        members.compare(storage)?.finding(claim).into()
     }
 }

@@ -58,7 +58,7 @@ impl RowCheck for AccountConnectionConcentration {
                     && attendance.age_ms(seat.short_name()).is_none_or(|age| age >= settle_ms)
             };
             let is_judged = all >= at.settings.count(&LEAST).max(1)
-                && attendance.seats().filter(is_settled).count() >= 3;
+                && attendance.seats().filter(is_settled).nth(2).is_some();
             let (most, one) =
                 servers.into_iter().max_by_key(|(count, _)| *count).filter(|_| is_judged)?;
             Some((most.saturating_mul(100) / all, most, all, one.told.server().clone()))

@@ -62,13 +62,9 @@ impl RowCheck for JetstreamStorageSaturationWithSkew {
         if own.is_reached(at.settings.count(&NEAR), open) != Some(true) {
             return Ok(Outcome::Ok);
         }
-        let used = members.values(|one| Ok(level(one)?.percent()))?;
-        let roomy = members
-            .iter()
-            .zip(&used)
-            .skip(1)
-            .filter(|(_, used)| **used <= at.settings.count(&ROOM));
-        let roomy: Vec<&SmolStr> = roomy.map(|(one, _)| one.name()).collect();
+        let used = members.compare(move |one| Ok(level(one)?.percent()))?;
+        let roomy = used.others().filter(|one| one.value <= at.settings.count(&ROOM));
+        let roomy: Vec<&SmolStr> = roomy.map(|one| &one.server).collect();
         if roomy.is_empty() {
             return Ok(Outcome::Ok);
         }

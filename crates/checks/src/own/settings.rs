@@ -12,10 +12,10 @@ use super::table::Column;
 use super::template::About;
 use super::{Rule, value};
 use crate::check::{Check, Scan};
-use crate::configured::ON_CONFIGURATION;
+use crate::kit::WITHOUT_REPLIES;
 
 pub(super) const ON_SETTINGS: Check =
-    Check { scan: Scan::only_configuration(judge, &[]), ..ON_CONFIGURATION };
+    Check { scan: Scan::only_configuration(judge, &[]), ..WITHOUT_REPLIES };
 
 fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
     let check = setup.settings.check();

@@ -44,18 +44,7 @@ struct Applying<'a> {
 
 impl ClusterCheck for ReleaseAdvisories {
     type Past = ();
-    const COLUMNS: &'static [&'static Declared] = &[
-        server::VERSION.declared(),
-        server::GO.declared(),
-        server::WEBSOCKET_PORT.declared(),
-        server::MQTT_PORT.declared(),
-        server::LEAF_PORT.declared(),
-        server::JETSTREAM.declared(),
-        server::OPERATOR_MODE.declared(),
-        server::HTTP_PORT.declared(),
-        server::HTTPS_PORT.declared(),
-        server::TLS_VERIFY.declared(),
-    ];
+    const COLUMNS: &'static [&'static Declared] = super::columns::OF_ADVISORIES;
 
     fn judge(servers: &[Seen<'_, Server>], (): &mut (), at: &Judging<'_>) -> Judged {
         let (running, data) = (by_release(servers)?, at.settings.releases());

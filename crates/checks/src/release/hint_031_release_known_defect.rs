@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use nats_hindsight_model::assets::StreamRole;
 use nats_hindsight_model::rows::tables::{
-    Consumer, JetStream, Server, Stream, consumer, jetstream, server, stream,
+    Consumer, JetStream, Server, Stream, consumer, jetstream, stream,
 };
 use nats_hindsight_model::rows::{Declared, Row};
 use nats_hindsight_snapshot::Endpoint;
@@ -42,18 +42,7 @@ struct ReleaseKnownDefect;
 
 impl ClusterCheck for ReleaseKnownDefect {
     type Past = ();
-    const COLUMNS: &'static [&'static Declared] = &[
-        server::VERSION.declared(),
-        server::JETSTREAM.declared(),
-        stream::NAME.declared(),
-        stream::REPLICAS.declared(),
-        stream::RETENTION.declared(),
-        stream::STORAGE.declared(),
-        stream::MAX_MSGS_PER_SUBJECT.declared(),
-        stream::CONSUMERS.declared(),
-        consumer::FILTERS.declared(),
-        jetstream::META.declared(),
-    ];
+    const COLUMNS: &'static [&'static Declared] = super::columns::OF_DEFECTS;
 
     fn judge(servers: &[Seen<'_, Server>], (): &mut (), at: &Judging<'_>) -> Judged {
         let (running, mut hidden) = (by_release(servers)?, None);

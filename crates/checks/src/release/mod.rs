@@ -1,5 +1,6 @@
 //! Checks about what a release of nats-server is known for.
 
+pub(crate) mod columns;
 mod hint_029_release_advisories;
 mod hint_030_release_out_of_support;
 mod hint_031_release_known_defect;

@@ -21,6 +21,7 @@ use self::replacements::{Replacements, SeatKey};
 use self::visitors::Visitors;
 use crate::check::{Check, Follow, Scan};
 use crate::internal::Trouble;
+use crate::kit::LISTED_SERVERS;
 use crate::logged;
 use crate::report::{Severity, Verb};
 use crate::settings::Threshold;
@@ -301,7 +302,7 @@ fn evidence(state: &State, cluster: &Cluster, member: &Member, census: &Census) 
         })
     });
     let listing = cluster.answered.iter().filter(|id| census.routes.contains_key(*id));
-    let peers = listing.flat_map(|id| of_peer(id, member, census));
+    let peers = listing.take(LISTED_SERVERS).flat_map(|id| of_peer(id, member, census));
     farewell.into_iter().chain(request).chain(peers).collect()
 }
 

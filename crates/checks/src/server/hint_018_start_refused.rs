@@ -2,6 +2,7 @@
 
 use crate::check::{Check, Scan};
 use crate::internal::Trouble;
+use crate::kit::WITHOUT_REPLIES;
 use crate::logged::startup;
 use crate::report::Severity;
 
@@ -11,10 +12,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server could not start or reload its configuration",
     severity: Severity::Critical,
     category: "Health",
-    subject: "server",
-    required: &[],
-    enriching: &[],
-    thresholds: &[],
     scan: Scan::only_logs(startup::refused).finds(Trouble::NotReady),
     page: include_str!("hint_018_start_refused.md"),
+    ..WITHOUT_REPLIES
 };

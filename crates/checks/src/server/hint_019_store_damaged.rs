@@ -2,6 +2,7 @@
 
 use crate::check::{Check, Scan};
 use crate::internal::Trouble;
+use crate::kit::WITHOUT_REPLIES;
 use crate::logged::storage;
 use crate::report::Severity;
 
@@ -11,10 +12,7 @@ pub(super) static CHECK: Check = Check {
     title: "a server repaired or discarded stored data",
     severity: Severity::Warning,
     category: "Consistency",
-    subject: "server",
-    required: &[],
-    enriching: &[],
-    thresholds: &[],
     scan: Scan::only_logs(storage::damaged).finds(Trouble::StoreDamaged),
     page: include_str!("hint_019_store_damaged.md"),
+    ..WITHOUT_REPLIES
 };

@@ -2,6 +2,7 @@
 
 use crate::check::{Check, Scan};
 use crate::internal::Trouble;
+use crate::kit::WITHOUT_REPLIES;
 use crate::logged::stalls;
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -12,12 +13,10 @@ pub(super) static CHECK: Check = Check {
     title: "a server took seconds to handle a message or a request",
     severity: Severity::Warning,
     category: "Performance",
-    subject: "server",
-    required: &[],
-    enriching: &[],
     thresholds: &[&LINES, &LONG],
     scan: Scan::only_logs(stalls::stalls).finds(Trouble::ServerStall),
     page: include_str!("hint_020_server_stalls.md"),
+    ..WITHOUT_REPLIES
 };
 
 pub(crate) static LINES: Threshold = Threshold::count(

@@ -2,6 +2,7 @@
 
 use crate::check::{Check, Scan};
 use crate::internal::Trouble;
+use crate::kit::WITHOUT_REPLIES;
 use crate::logged::messages;
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -12,12 +13,10 @@ pub(super) static CHECK: Check = Check {
     title: "a server logged a warning or an error that no other check judges",
     severity: Severity::Warning,
     category: "Errors",
-    subject: "server",
-    required: &[],
-    enriching: &[],
     thresholds: &[&UNKNOWN_LINES],
     scan: Scan::only_logs(messages::logged_errors).finds(Trouble::LoggedError),
     page: include_str!("hint_035_logged_error.md"),
+    ..WITHOUT_REPLIES
 };
 
 pub(crate) static UNKNOWN_LINES: Threshold = Threshold::count(

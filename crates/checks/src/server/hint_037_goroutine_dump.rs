@@ -2,6 +2,7 @@
 
 use crate::check::{Check, Scan};
 use crate::internal::Trouble;
+use crate::kit::WITHOUT_REPLIES;
 use crate::logged::stacks;
 use crate::report::Severity;
 
@@ -11,10 +12,7 @@ pub(super) static CHECK: Check = Check {
     title: "stacks show what the goroutines of a server run or wait for",
     severity: Severity::Critical,
     category: "Health",
-    subject: "server",
-    required: &[],
-    enriching: &[],
-    thresholds: &[],
     scan: Scan::only_logs(stacks::summarised).finds(Trouble::ServerStall),
     page: include_str!("hint_037_goroutine_dump.md"),
+    ..WITHOUT_REPLIES
 };

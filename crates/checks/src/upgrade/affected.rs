@@ -1,12 +1,13 @@
 //! Finds the settings of a server that a rule of the release data is about.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::conf::{FlawKind, Origin, Secret, ServerConfig, Setting, Value};
-use nats_hindsight_verdict::configured::{Setup, evidence, shown};
+use nats_hindsight_verdict::configured::{ReleaseMatch, Setup, evidence, shown};
 
 use super::leaf_login;
-use crate::configured::links::Topology;
+use crate::configured::links::{Dialed, Topology};
+use crate::configured::listeners::Listener;
 use crate::releases::{Behaviour, SettingRule};
 use crate::report::Evidence;
 
@@ -17,30 +18,63 @@ const CITED: usize = 50;
 /// The lines of one configuration that a rule is about. There is at least one.
 pub(super) struct Affected<'a> {
     pub(super) rule: &'a SettingRule,
-    pub(super) lines: Vec<Evidence>,
+    pub(super) lines: &'a [Evidence],
 }
 
 /// One list for each of `Setup::servers`.
 pub(super) fn affected<'a>(setup: &Setup<'a>) -> Vec<Vec<Affected<'a>>> {
-    let topology = Topology::of(setup.servers);
+    let rules = setup.settings.releases().setting_rules();
+    let with_rule = |it: &'a ReleaseMatch| Affected { rule: &rules[it.rule], lines: &it.lines };
+    let all = setup.release_matches.get_or_init(|| matches(setup, rules));
+    all.iter().map(|of_server| of_server.iter().map(with_rule).collect()).collect()
+}
+
+fn matches(setup: &Setup<'_>, rules: &[SettingRule]) -> Vec<Vec<ReleaseMatch>> {
+    let peers = Peers::of(Topology::of(setup.servers));
     let of_server = |at: usize| {
         let rows = setup.servers[at].config.settings.rows();
-        let rules = setup.settings.releases().setting_rules().iter();
-        rules
-            .map(|rule| Affected { rule, lines: lines(&topology, at, &rows, rule) })
+        (0..rules.len())
+            .map(|rule| ReleaseMatch { rule, lines: lines(&peers, at, &rows, &rules[rule]) })
             .filter(|it| !it.lines.is_empty())
             .collect()
     };
     (0..setup.servers.len()).map(of_server).collect()
 }
 
-fn lines(
-    topology: &Topology<'_>,
-    at: usize,
-    rows: &[&Setting],
-    rule: &SettingRule,
-) -> Vec<Evidence> {
-    let (config, rows) = (topology.servers[at].config, rows.iter().copied());
+/// What rules need to know of the other servers.
+struct Peers<'a> {
+    topology: Topology<'a>,
+    /// By cluster.
+    pool_sizes: BTreeMap<usize, BTreeSet<i64>>,
+    /// For each server, the URLs of the leafnode remotes that lead to it.
+    remotes: Vec<Vec<Dialed<'a>>>,
+}
+
+impl<'a> Peers<'a> {
+    fn of(topology: Topology<'a>) -> Self {
+        let mut pool_sizes: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+        for (server, cluster) in topology.servers.iter().zip(&topology.cluster_of) {
+            pool_sizes.entry(*cluster).or_default().extend(pool_size(server.config));
+        }
+        let mut remotes = vec![Vec::new(); topology.servers.len()];
+        for link in &topology.links {
+            if link.dialed.kind == Listener::Leaf && link.has_right_port() {
+                remotes[link.to].push(link.dialed);
+            }
+        }
+        Self { topology, pool_sizes, remotes }
+    }
+
+    fn different_pool_size(&self, at: usize) -> Option<&'a Setting> {
+        let config = self.topology.servers[at].config;
+        let differs =
+            pool_size(config).is_some() && self.pool_sizes[&self.topology.cluster_of[at]].len() > 1;
+        config.settings.get("cluster.pool_size").filter(|_| differs)
+    }
+}
+
+fn lines(peers: &Peers<'_>, at: usize, rows: &[&Setting], rule: &SettingRule) -> Vec<Evidence> {
+    let (config, rows) = (peers.topology.servers[at].config, rows.iter().copied());
     let listed = rows.clone().filter(|it| rule.lists(&it.key));
     let has_listed_value =
         |it: &&Setting| matches!(&it.value, Value::Word(word) if rule.lists(word));
@@ -68,9 +102,9 @@ fn lines(
         Behaviour::DroppedVariable => {
             return flaws(config, &FlawKind::UsedAsVariable, "used as a variable");
         }
-        Behaviour::LeafWithoutLogin => leaf_login::lines(topology, at),
+        Behaviour::LeafWithoutLogin => leaf_login::lines(config, &peers.remotes[at]),
         Behaviour::OpenLeafPort => leaf_login::port_without_login(config).into_iter().collect(),
-        Behaviour::PoolSize => different_pool_size(topology, at).into_iter().collect(),
+        Behaviour::PoolSize => peers.different_pool_size(at).into_iter().collect(),
         Behaviour::JetstreamFlag => jetstream_flag(config).into_iter().collect(),
         Behaviour::StoreLimits => listed.collect(),
     };
@@ -116,22 +150,16 @@ fn duplicate_remotes(config: &ServerConfig) -> Vec<&Setting> {
     duplicates
 }
 
-fn different_pool_size<'a>(topology: &Topology<'a>, at: usize) -> Option<&'a Setting> {
-    let config = topology.servers[at].config;
-    let size = |config: &ServerConfig| match config.settings.get("cluster.pool_size") {
-        Some(setting) => {
-            setting.number().map(|size| if size == 0 { DEFAULT_POOL_SIZE } else { size })
-        }
-        None => config.is_whole().then_some(DEFAULT_POOL_SIZE),
+/// A negative size turns pooling off, which every peer accepts, so it counts like an unknown one.
+fn pool_size(config: &ServerConfig) -> Option<i64> {
+    let Some(setting) = config.settings.get("cluster.pool_size") else {
+        return config.is_whole().then_some(DEFAULT_POOL_SIZE);
     };
-    let setting = config.settings.get("cluster.pool_size")?;
-    let (cluster, own) = (topology.cluster_of[at], size(config)?);
-    let peers = topology.servers.iter().zip(&topology.cluster_of).filter(|(_, of)| **of == cluster);
-    // A negative size turns pooling off, which every peer accepts.
-    peers
-        .filter_map(|(it, _)| size(it.config))
-        .any(|other| own > 0 && other > 0 && other != own)
-        .then_some(setting)
+    match setting.number()? {
+        ..0 => None,
+        0 => Some(DEFAULT_POOL_SIZE),
+        size => Some(size),
+    }
 }
 
 /// A server without a file cannot reload, and a `jetstream` block in the file keeps JetStream on.

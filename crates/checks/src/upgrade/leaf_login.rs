@@ -2,7 +2,7 @@
 
 use nats_hindsight_model::conf::{ServerConfig, Setting, Value};
 
-use crate::configured::links::Topology;
+use crate::configured::links::Dialed;
 
 /// With any of these, all releases treat a leaf node without credentials alike.
 const OTHER_LOGINS: [&str; 8] = [
@@ -37,23 +37,20 @@ pub(super) fn port_without_login(config: &ServerConfig) -> Option<&Setting> {
 
 /// The port of such a hub, followed by the URLs without credentials that lead to it. There are none if the input has
 /// remotes for the hub and all of them log in.
-pub(super) fn lines<'a>(topology: &Topology<'a>, hub: usize) -> Vec<&'a Setting> {
-    let Some(port) = port_without_login(topology.servers[hub].config) else { return Vec::new() };
-    let (mut anonymous, mut has_remotes) = (Vec::new(), false);
-    for link in topology.links.iter().filter(|it| {
-        it.to == hub && it.has_right_port() && it.dialed.block.key == "leafnodes.remotes.*"
-    }) {
-        has_remotes = true;
-        let remote = link.dialed.block;
+pub(super) fn lines<'a>(hub: &'a ServerConfig, remotes: &[Dialed<'a>]) -> Vec<&'a Setting> {
+    let Some(port) = port_without_login(hub) else { return Vec::new() };
+    let mut anonymous = Vec::new();
+    for dialed in remotes {
+        let remote = dialed.block;
         let lacks_user = remote
             .list("urls")
             .iter()
             .all(|it| matches!(&it.value, Value::Url(url) if url.user.is_none()));
         if lacks_user && remote.get("credentials").is_none() && remote.get("nkey").is_none() {
-            anonymous.push(link.dialed.setting);
+            anonymous.push(dialed.setting);
         }
     }
-    if has_remotes && anonymous.is_empty() {
+    if !remotes.is_empty() && anonymous.is_empty() {
         return Vec::new();
     }
     [port].into_iter().chain(anonymous).collect()

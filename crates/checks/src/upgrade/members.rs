@@ -44,12 +44,20 @@ pub(super) fn members<'a>(
         replies.into_iter().flat_map(Entries::iter).map(|it| (&**it.subject(), it)).collect();
     let unseen =
         |subject, release| Member { subject, release, seen: None, may_have_jetstream: true };
+    let mut of_files = BTreeMap::new();
+    for server in setup.servers {
+        let release = release_of(server, data);
+        of_files.extend(server.processes.iter().map(|it| (&it.server.subject, release)));
+    }
     let mut all = Vec::new();
     for server in setup.running {
         let seen = replies.remove(&server.subject);
         all.push(Member {
             subject: server.subject.clone(),
-            release: server.version.as_deref().and_then(Release::of),
+            release: match &server.version {
+                Some(version) => Release::of(version),
+                None => of_files.get(&server.subject).copied().flatten(),
+            },
             may_have_jetstream: seen.as_ref().is_none_or(|it| it.has_jetstream().unwrap_or(true)),
             seen,
         });
@@ -58,13 +66,6 @@ pub(super) fn members<'a>(
     all.extend(replies.into_keys().map(|subject| unseen(subject.clone(), None)));
     for server in setup.servers {
         let release = release_of(server, data);
-        for process in &server.processes {
-            if process.server.version.is_none()
-                && let Some(member) = all.iter_mut().find(|it| it.subject == process.server.subject)
-            {
-                member.release = release;
-            }
-        }
         if server.processes.is_empty() && (release.is_some() || setup.running.is_empty()) {
             let config = server.config;
             let is_off =

@@ -3,7 +3,8 @@
 mod affected;
 mod leaf_login;
 mod members;
-pub(crate) mod readiness;
+#[doc(hidden)]
+pub mod readiness;
 mod upgrade_001_settings;
 mod upgrade_002_path;
 mod upgrade_003_defects;
@@ -12,10 +13,10 @@ mod upgrade_005_current_release;
 mod wording;
 
 use nats_hindsight_snapshot::Endpoint;
-use nats_hindsight_verdict::configured::{ConfigFinding, Setup};
+use nats_hindsight_verdict::configured::{ConfigFinding, ConfigVerdict, Setup};
 
-use crate::check::{Check, Scan};
-use crate::releases::Release;
+use crate::check::Check;
+use crate::internal::Bearing;
 use crate::report::{Evidence, Severity, Subject};
 use crate::verdict::{Claim, Fact};
 
@@ -27,30 +28,8 @@ pub(crate) const CHECKS: &[&Check] = &[
     &upgrade_005_current_release::CHECK,
 ];
 
-/// What all of them declare.
-const ON_RELEASES: Check = Check {
-    code: "",
-    slug: "",
-    title: "",
-    severity: Severity::Warning,
-    category: "Consistency",
-    subject: "server",
-    required: &[],
-    enriching: &[],
-    thresholds: &[],
-    scan: Scan::Epoch(|_, _| ()),
-    page: "",
-};
-
 const SERVERS_AND_STREAMS: &[Endpoint] =
     &[Endpoint::VARZ, Endpoint::STATSZ, Endpoint::ROUTEZ, Endpoint::EVENTS, Endpoint::JSZ];
-
-/// The detail that says whether a finding stands in the way of the move, whichever severity is configured for it.
-const BLOCKS: &str = "blocks";
-
-fn target(setup: &Setup<'_>) -> Option<Release> {
-    setup.target.map(|(major, minor, patch)| Release(major, minor, patch))
-}
 
 /// A finding that rests on the release data.
 fn finding(
@@ -68,12 +47,24 @@ fn finding(
     };
     let found = ConfigFinding::new(subject.clone(), kind, severity, claim)
         .detail("data_of", date.to_string());
-    match target(setup) {
-        Some(target) => {
-            found.detail("target", target.to_string()).detail(BLOCKS, severity > Severity::Info)
-        }
+    match setup.target {
+        Some(target) => found.detail("target", target.to_string()),
         None => found,
     }
+}
+
+/// Declares that the warnings of a check block the move to the target release.
+fn blocking(mut verdicts: Vec<ConfigVerdict>) -> Vec<ConfigVerdict> {
+    for verdict in &mut verdicts {
+        if let ConfigVerdict::Finding(found) = verdict {
+            let blocks = found.severity > Severity::Info;
+            found.details.insert("blocks".to_owned(), blocks.into());
+            if blocks {
+                found.claim.circumstances_mut().bearing = Bearing::Blocks;
+            }
+        }
+    }
+    verdicts
 }
 
 /// The engine fills in its epoch.

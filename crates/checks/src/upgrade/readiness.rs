@@ -1,10 +1,8 @@
 //! Sums up the checks of this family in one answer.
 
-use super::{
-    BLOCKS, upgrade_001_settings, upgrade_002_path, upgrade_003_defects, upgrade_004_restart,
-};
+use super::{upgrade_001_settings, upgrade_002_path, upgrade_003_defects, upgrade_004_restart};
 use crate::check::Check;
-use crate::internal::Trouble;
+use crate::internal::{Bearing, Trouble};
 use crate::releases::{Release, Releases};
 use crate::report::{Finding, Readiness, Sentence, Severity, SystemReport};
 
@@ -76,7 +74,7 @@ pub fn readiness(
     } else {
         gaps(&unchecked, ran)
     };
-    let notes = TOPICS.iter().filter_map(|topic| note(report, topic)).collect();
+    let notes = notes_besides(report, &[]);
     Readiness {
         target: target.to_string(),
         answer: answer.to_owned(),
@@ -86,8 +84,18 @@ pub fn readiness(
     }
 }
 
+/// Whether a finding has to be resolved before the move.
+pub fn prevents_move(finding: &Finding) -> bool {
+    blocks(finding) || is_open_problem(finding)
+}
+
+/// One note for each topic, unless its finding is among those that are already `told`.
+pub fn notes_besides(report: &SystemReport, told: &[&Finding]) -> Vec<Sentence> {
+    TOPICS.iter().filter_map(|topic| note(report, topic, told)).collect()
+}
+
 fn blocks(finding: &Finding) -> bool {
-    finding.details[BLOCKS] == true
+    finding.claim.circumstances().bearing == Bearing::Blocks
 }
 
 /// A restart on top of these can cost a quorum. Trouble with the present release is a reason for the move.
@@ -129,11 +137,12 @@ fn gaps(unchecked: &[&Topic], ran: &[&Check]) -> Vec<Sentence> {
 }
 
 /// The most important finding of a topic, which the rows of other problems could push off the first screen.
-fn note(report: &SystemReport, topic: &Topic) -> Option<Sentence> {
+fn note(report: &SystemReport, topic: &Topic, told: &[&Finding]) -> Option<Sentence> {
     let findings = report.findings.iter().filter(|it| it.code == topic.check.code);
     let first = findings
         .clone()
-        .min_by_key(|it| (!blocks(it), it.details["kind"] == "out_of_support", &it.subject))?;
+        .min_by_key(|it| (it.claim.circumstances().bearing, &it.subject))
+        .filter(|first| told.iter().all(|it| it.id != first.id))?;
     let alike = findings.filter(|it| it.claim.statement() == first.claim.statement());
     let mut servers: Vec<&str> = alike.map(|it| it.subject.short_name()).collect();
     servers.sort_unstable();

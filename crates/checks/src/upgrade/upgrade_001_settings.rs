@@ -10,9 +10,10 @@ use nats_hindsight_verdict::configured::{
 use super::affected::{Affected, affected};
 use super::members::release_of;
 use super::wording::WOULD;
-use super::{ON_RELEASES, finding, target};
+use super::{blocking, finding};
 use crate::check::{Check, Scan};
 use crate::internal::{Role, Trouble};
+use crate::kit::WITHOUT_REPLIES;
 use crate::releases::{Behaviour, Release, Releases};
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Phrase};
@@ -23,12 +24,12 @@ pub(super) static CHECK: Check = Check {
     title: "another release refuses a setting or a name, or treats it differently",
     scan: Scan::only_configuration(judge, &[]).finds(Trouble::Release).role(Role::Advisory),
     page: include_str!("upgrade_001_settings.md"),
-    ..ON_RELEASES
+    ..WITHOUT_REPLIES
 };
 
 fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
     let servers = setup.servers.iter().zip(affected(setup));
-    let Some(target) = target(setup) else {
+    let Some(target) = setup.target else {
         return servers.flat_map(|(server, all)| on_later_releases(setup, server, all)).collect();
     };
     let mut verdicts: Vec<_> =
@@ -47,7 +48,7 @@ fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
             verdicts.push(ConfigVerdict::Unknown(server.subject.clone()));
         }
     }
-    verdicts
+    blocking(verdicts)
 }
 
 fn on_target(

@@ -8,10 +8,11 @@ use nats_hindsight_verdict::configured::{ConfigFinding, ConfigVerdict, Setup};
 
 use super::members::{Member, members, replies};
 use super::wording::WOULD;
-use super::{ON_RELEASES, SERVERS_AND_STREAMS, finding, target};
+use super::{SERVERS_AND_STREAMS, blocking, finding};
 use crate::check::{Check, Scan};
-use crate::internal::{Role, Trouble};
+use crate::internal::{Bearing, Role, Trouble};
 use crate::jetstream::needed_level;
+use crate::kit::WITHOUT_REPLIES;
 use crate::release::{REFUSING, downgrade_floor, skipped_lines};
 use crate::releases::Release;
 use crate::report::Severity;
@@ -25,7 +26,7 @@ pub(super) static CHECK: Check = Check {
     enriching: SERVERS_AND_STREAMS,
     scan: Scan::only_configuration(judge, COLUMNS).finds(Trouble::Release).role(Role::Advisory),
     page: include_str!("upgrade_002_path.md"),
-    ..ON_RELEASES
+    ..WITHOUT_REPLIES
 };
 
 const COLUMNS: &[&Declared] = &[
@@ -36,7 +37,7 @@ const COLUMNS: &[&Declared] = &[
 ];
 
 fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
-    let Some(target) = target(setup) else { return Vec::new() };
+    let Some(target) = setup.target else { return Vec::new() };
     let (replies, mut verdicts) = (replies(setup), Vec::new());
     for member in members(setup, replies.as_ref()) {
         let step = Move { setup, member: &member, target };
@@ -55,7 +56,7 @@ fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
         }
         verdicts.extend(found.into_iter().map(ConfigVerdict::from));
     }
-    verdicts
+    blocking(verdicts)
 }
 
 struct Move<'a> {
@@ -90,8 +91,9 @@ impl Move<'_> {
         }
         let end = data.end_of_support(target).filter(|end| *end <= data.date)?;
         let step = format!("plan a further upgrade towards {}", data.lines.last()?.latest);
-        let claim = Claim::new(WOULD, format!("be out of support on {target}"), step)
+        let mut claim = Claim::new(WOULD, format!("be out of support on {target}"), step)
             .detail(format!("no fixes since {end}"));
+        claim.circumstances_mut().bearing = Bearing::Later;
         Some(self.finding("out_of_support", Severity::Info, claim))
     }
 

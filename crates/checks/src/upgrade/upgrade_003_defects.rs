@@ -1,16 +1,16 @@
 //! `UPGRADE_003`: the target release brings, keeps or fixes security advisories and known defects.
 
-use nats_hindsight_model::rows::Declared;
-use nats_hindsight_model::rows::tables::{consumer, jetstream, server, stream};
+use nats_hindsight_model::rows::tables::{server, stream};
 use nats_hindsight_verdict::configured::{ConfigFinding, ConfigVerdict, Setup};
 use serde_json::{Value, json};
 
 use super::members::{Member, members, replies};
 use super::wording::WOULD;
-use super::{ON_RELEASES, SERVERS_AND_STREAMS, finding, target};
+use super::{SERVERS_AND_STREAMS, blocking, finding};
 use crate::check::{Check, Scan};
 use crate::internal::{Role, Trouble};
-use crate::release::{is_concerned, is_exposed, with_repair};
+use crate::kit::WITHOUT_REPLIES;
+use crate::release::{columns, is_concerned, is_exposed, with_repair};
 use crate::releases::{Advisory, Defect, Release, Releases};
 use crate::report::Severity;
 use crate::verdict::{Claim, Phrase};
@@ -22,31 +22,12 @@ pub(super) static CHECK: Check = Check {
     title: "the target release brings, keeps or fixes security advisories and known defects",
     subject: "server, workload",
     enriching: SERVERS_AND_STREAMS,
-    scan: Scan::only_configuration(judge, COLUMNS).finds(Trouble::Release).role(Role::Advisory),
+    scan: Scan::only_configuration(judge, columns::OF_BOTH)
+        .finds(Trouble::Release)
+        .role(Role::Advisory),
     page: include_str!("upgrade_003_defects.md"),
-    ..ON_RELEASES
+    ..WITHOUT_REPLIES
 };
-
-const COLUMNS: &[&Declared] = &[
-    server::VERSION.declared(),
-    server::GO.declared(),
-    server::WEBSOCKET_PORT.declared(),
-    server::MQTT_PORT.declared(),
-    server::LEAF_PORT.declared(),
-    server::JETSTREAM.declared(),
-    server::OPERATOR_MODE.declared(),
-    server::HTTP_PORT.declared(),
-    server::HTTPS_PORT.declared(),
-    server::TLS_VERIFY.declared(),
-    stream::NAME.declared(),
-    stream::REPLICAS.declared(),
-    stream::RETENTION.declared(),
-    stream::STORAGE.declared(),
-    stream::MAX_MSGS_PER_SUBJECT.declared(),
-    stream::CONSUMERS.declared(),
-    consumer::FILTERS.declared(),
-    jetstream::META.declared(),
-];
 
 #[derive(Clone, Copy, PartialEq)]
 enum Change {
@@ -67,7 +48,7 @@ struct Issue<'a> {
 }
 
 fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
-    let Some(target) = target(setup) else { return Vec::new() };
+    let Some(target) = setup.target else { return Vec::new() };
     let (data, replies, mut verdicts) = (setup.settings.releases(), replies(setup), Vec::new());
     for member in members(setup, replies.as_ref()) {
         let issues = issues(&member, target, data);
@@ -81,7 +62,7 @@ fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
             verdicts.push(ConfigVerdict::Ok(member.subject));
         }
     }
-    verdicts
+    blocking(verdicts)
 }
 
 /// Those that are known to apply come first.

@@ -10,10 +10,10 @@ use serde_json::{Value, json};
 
 use super::members::{members, replies};
 use super::wording::WOULD;
-use super::{ON_RELEASES, SERVERS_AND_STREAMS, evidence, finding, target};
+use super::{SERVERS_AND_STREAMS, blocking, evidence, finding};
 use crate::check::{Check, Scan};
 use crate::internal::{Role, Trouble};
-use crate::kit::{Entries, Grouped as _, Seen, ToldRow};
+use crate::kit::{Entries, Grouped as _, Seen, ToldRow, WITHOUT_REPLIES};
 use crate::report::{Severity, Subject};
 use crate::verdict::{Claim, Fact, Phrase};
 
@@ -25,7 +25,7 @@ pub(super) static CHECK: Check = Check {
     enriching: SERVERS_AND_STREAMS,
     scan: Scan::only_configuration(judge, COLUMNS).finds(Trouble::Release).role(Role::Advisory),
     page: include_str!("upgrade_004_restart.md"),
-    ..ON_RELEASES
+    ..WITHOUT_REPLIES
 };
 
 const COLUMNS: &[&Declared] = &[
@@ -65,7 +65,7 @@ struct Hosted<'a> {
 }
 
 fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
-    let Some(target) = target(setup) else { return Vec::new() };
+    let Some(target) = setup.target else { return Vec::new() };
     let streams = setup.view.as_ref().map(Entries::<Stream>::of_streams);
     let mut hosts: BTreeMap<Subject, Hosted<'_>> = BTreeMap::new();
     let seats: BTreeMap<_, _> = setup
@@ -113,7 +113,7 @@ fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
         verdicts.extend(hosted.finding(setup, &subject).map(ConfigVerdict::from));
         verdicts.push(ConfigVerdict::Unknown(subject));
     }
-    verdicts
+    blocking(verdicts)
 }
 
 impl<'a> Hosted<'a> {

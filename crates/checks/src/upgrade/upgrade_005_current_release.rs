@@ -4,9 +4,9 @@ use nats_hindsight_verdict::configured::{ConfigVerdict, ConfiguredServer, Setup}
 
 use super::affected::{Affected, affected};
 use super::members::release_of;
-use super::{BLOCKS, ON_RELEASES, target};
 use crate::check::{Check, Scan};
 use crate::internal::{Role, Trouble};
+use crate::kit::WITHOUT_REPLIES;
 use crate::releases::Behaviour;
 use crate::report::Severity;
 
@@ -16,7 +16,7 @@ pub(super) static CHECK: Check = Check {
     title: "the release of a server or of its image does not support its configuration",
     scan: Scan::only_configuration(judge, &[]).finds(Trouble::Configuration).role(Role::Advisory),
     page: include_str!("upgrade_005_current_release.md"),
-    ..ON_RELEASES
+    ..WITHOUT_REPLIES
 };
 
 fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
@@ -28,9 +28,7 @@ fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {
             let Some(severity) = severity(setup, server, &one) else { continue };
             match one.rule.affects(current) {
                 Some(true) => {
-                    let mut found = one.on(current, setup, &server.subject, severity);
-                    found.details.remove(BLOCKS);
-                    verdicts.push(found.into());
+                    verdicts.push(one.on(current, setup, &server.subject, severity).into());
                 }
                 Some(false) => {}
                 None => verdicts.push(ConfigVerdict::Unknown(server.subject.clone())),
@@ -58,7 +56,7 @@ fn severity(
     if server.processes.iter().any(|it| it.has_same_digest == Some(true)) {
         return None;
     }
-    match target(setup) {
+    match setup.target {
         // UPGRADE_001 reports it.
         Some(target) if one.rule.affects(target) == Some(true) => None,
         // The file was probably prepared for the move.

@@ -151,7 +151,7 @@ impl Affected<'_> {
 
     fn cited_in(&self, found: ConfigFinding, release: Release) -> ConfigFinding {
         let keys = self.distinct("keys");
-        let found = ConfigFinding { evidence: self.lines.clone(), ..found };
+        let found = ConfigFinding { evidence: self.lines.to_vec(), ..found };
         found.key(keys.join(" ")).detail("settings", keys).detail("release", release.to_string())
     }
 

@@ -141,6 +141,12 @@ fn add_volumes(launch: &mut Launch, service: &Yaml) {
     if let Some(other) = service.get("extends").or(service.get("volumes_from")) {
         launch.add_mount("/", &other.place, true, None);
     }
+    // Services of different profiles are alternatives, which take turns on a volume.
+    for identity in launch.volumes.values_mut() {
+        identity.extend(
+            service.list("profiles").iter().filter_map(Yaml::scalar).flat_map(|it| [":", it]),
+        );
+    }
     // In a swarm, each node has its own volume of a name.
     if service.has("deploy.placement") || service.has("deploy.mode") {
         launch.volumes.clear();

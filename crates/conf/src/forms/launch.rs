@@ -163,7 +163,9 @@ pub(super) fn is_server_image(image: &str) -> bool {
 
 pub(super) fn release(image: &str) -> Option<SmolStr> {
     let number = name_and_tag(image).1.trim_start_matches('v').split('-').next()?;
-    let is_release = matches!(number.split('.').count(), 2 | 3)
+    // An image that somebody built may have a version of its own, such as 1.0.
+    let is_release = number.starts_with("2.")
+        && matches!(number.split('.').count(), 2 | 3)
         && number.split('.').all(|it| it.parse::<u16>().is_ok());
     (is_release && !image.contains('$')).then(|| number.into())
 }

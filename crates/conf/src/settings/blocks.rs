@@ -9,7 +9,7 @@ use super::losses::{self, Kept};
 use super::table::{self, Key, Scalar, Shape};
 use super::{MAX_FLAWS, Reader, row, take, text};
 use crate::syntax::{Data, Entry, Node};
-use crate::{Flaw, FlawKind, HoleKind, Place, Setting, Value};
+use crate::{Flaw, FlawKind, HoleKind, Place, Setting, UserName, Value};
 
 /// The entry that counts for a key, and those that it replaces.
 struct Winner<'a> {
@@ -55,6 +55,11 @@ impl Reader<'_> {
             (Shape::Many, _) => setting.children = self.list(key, slice::from_ref(node)),
             (_, data) => {
                 setting.value = self.scalar(key, node);
+                if let ("user" | "nkey", Value::Secret(_), Data::Text(name)) =
+                    (key.name, &setting.value, data)
+                {
+                    setting.user_name = Some(UserName::new(name));
+                }
                 if matches!(data, Data::Text(text) if text.is_empty())
                     && !matches!(setting.value, Value::Unknown | Value::Bytes(_))
                 {

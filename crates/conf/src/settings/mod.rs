@@ -31,7 +31,8 @@ mod text;
 mod values;
 mod vocabulary;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::rc::Rc;
 
 pub(crate) use arguments::{Argument, config_path, starts_server};
 pub use samples::{KeySample, key_samples};
@@ -65,6 +66,7 @@ struct Reader<'a> {
     unread: BTreeSet<Place>,
     /// Lines on which a URL may have ended in the middle of its password.
     broken_lines: BTreeSet<Place>,
+    cut_urls: HashSet<Rc<str>>,
     /// Whether the parser stopped early, so that any key may still be used as a variable.
     is_cut_short: bool,
     may_lack_text: bool,
@@ -138,6 +140,7 @@ impl<'a> Reader<'a> {
                 || parsed.holes.iter().any(|it| it.kind == HoleKind::Limit),
             may_lack_text: !is_main_file || !unread.is_empty(),
             is_replaced: false,
+            cut_urls: parsed.cut_urls.clone(),
             unread,
             broken_lines,
         }

@@ -211,6 +211,28 @@ fn no_secret_leaves_from_any_position() {
     }
 }
 
+#[test]
+fn a_url_that_ends_inside_its_password_has_no_host() {
+    for start in ["u:a@hunter.b", "u:a@hunter.b:12", "hunter:12"] {
+        for end in [";#", ",#", " #", ";//", "'#", "; # "] {
+            let url = format!("nats://{start}{end}c@h:1");
+            assert_hidden(&format!("leaf {{ remotes: [{{\nurl: {url}\n}}] }}"), "");
+            assert_hidden(&format!("U: {url}\ncluster {{ routes: [$U] }}"), "");
+        }
+        assert_hidden(&format!("cluster {{ routes: [\n'nats://{start}'#c@h:1'\n] }}"), "");
+    }
+    assert_hidden("", "--routes nats://u:a@hunter.b");
+    for line in
+        ["nats://u:p@a:1,nats://u:p@b:1", "nats://a:1 # nats://u:p@b:1", "'nats://a:1' # ops@b.org"]
+    {
+        let settings = server(&format!("cluster {{ routes: [\n{line}\n] }}"), "").settings;
+        assert!(
+            matches!(&settings.list("cluster.routes")[0].value, Value::Url(url) if url.host == "a"),
+            "{line}"
+        );
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
 

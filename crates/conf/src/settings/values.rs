@@ -44,7 +44,10 @@ impl Reader<'_> {
     pub(super) fn scalar(&mut self, key: &Key, node: &Node) -> Value {
         if let Data::Text(text) = &node.data {
             if key.takes(Scalar::Url) {
-                return self.url(key, text.trim(), &node.place);
+                return match self.url(key, text.trim(), &node.place) {
+                    Value::Url(_) if self.cut_urls.contains(text) => Value::Withheld,
+                    value => value,
+                };
             }
             if self.stands_in(key, text, &node.place) {
                 return Value::Unknown;
@@ -165,9 +168,14 @@ impl Reader<'_> {
         // The server accepts any scheme, but only a known one is certain not to be a secret.
         let scheme =
             SCHEMES.into_iter().find(|it| it.eq_ignore_ascii_case(scheme)).unwrap_or_default();
+        let has_default_port = key.path.starts_with("leafnodes.");
         match rest.split('/').next().and_then(address) {
-            // A bare word may be the middle of a password whose end was read as a comment.
-            Some(url) if !login.is_empty() && url.port.is_none() && !url.host.contains('.') => {
+            // Without a port, it may be the middle of a password whose end a shell or YAML took for a comment.
+            Some(url)
+                if !login.is_empty()
+                    && url.port.is_none()
+                    && !(has_default_port && url.host.contains('.')) =>
+            {
                 Value::Withheld
             }
             Some(url) if is_readable => {

@@ -11,6 +11,7 @@ mod scalar;
 mod tests;
 mod tree;
 
+use std::collections::HashSet;
 use std::rc::Rc;
 
 use smol_str::SmolStr;
@@ -52,6 +53,8 @@ pub(crate) struct Parsed {
     pub(crate) holes: Vec<Hole>,
     /// Their keys are empty, because the parser does not know which keys are declared.
     pub(crate) flaws: Vec<Flaw>,
+    /// The URLs that may have ended in the middle of their passwords.
+    pub(crate) cut_urls: HashSet<Rc<str>>,
     /// The bytes of text and of expanded values that it cost.
     pub(crate) size: usize,
 }
@@ -62,9 +65,9 @@ pub(crate) fn parse(text: &Text, around: &dyn Surroundings) -> Parsed {
     Parsed { entries, ..progress.parsed }
 }
 
-/// Parses a single value. There is none after a syntax error or a limit.
+/// Parses a single value. There is none after a syntax error or a limit, or if a URL in it is cut.
 pub(crate) fn parse_value(text: &Text, around: &dyn Surroundings) -> (Option<Node>, Vec<Hole>) {
     let mut progress = Progress::new(around);
     let value = progress.read_value(text, text.content.trim());
-    (value, progress.parsed.holes)
+    (value.filter(|_| progress.parsed.cut_urls.is_empty()), progress.parsed.holes)
 }

@@ -1,6 +1,7 @@
 //! The structure of one text: entries, blocks and lists.
 
 use std::mem;
+use std::rc::Rc;
 
 use super::cursor::Cursor;
 use super::references::{Definition, Progress, Scope, Stopped};
@@ -253,7 +254,14 @@ impl<'a, 'b> Parser<'a, 'b> {
     }
 
     fn scalar(&mut self, place: Place) -> Result<Data, Stopped> {
-        Ok(match self.token(scalar::read)? {
+        let start = self.cursor;
+        let scalar = self.token(scalar::read)?;
+        if let Scalar::Plain(Data::Text(text)) = &scalar
+            && is_cut_url(self.cursor.since(start), self.cursor.rest())
+        {
+            self.progress.parsed.cut_urls.insert(Rc::clone(text));
+        }
+        Ok(match scalar {
             Scalar::Plain(data) => data,
             Scalar::Variable(name) => self.variable(name, place)?,
             Scalar::Template => {
@@ -279,6 +287,24 @@ impl<'a, 'b> Parser<'a, 'b> {
         definition.entry.is_used_as_variable = true;
         self.progress.spend(definition.size, definition.depth, &place)?;
         Ok(definition.entry.value.data.clone())
+    }
+}
+
+/// Whether an `@` without a URL of its own follows a URL on its line. A separator or a quote in the password has
+/// then ended the value, and what looks like its host is a part of the password.
+fn is_cut_url(written: &str, rest: &str) -> bool {
+    if !written.contains("://") {
+        return false;
+    }
+    let mut marks = rest.match_indices(['\n', ':']);
+    let end = marks.find(|(at, mark)| *mark == "\n" || rest[*at..].starts_with("://"));
+    let line = end.map_or(rest, |(at, _)| &rest[..at]);
+    let Some((before, after)) = line.rsplit_once('@') else { return false };
+    match written.chars().next() {
+        Some(quote @ ('"' | '\'')) => {
+            after.contains(quote) && (before.contains('#') || before.contains("//"))
+        }
+        _ => true,
     }
 }
 

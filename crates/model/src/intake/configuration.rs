@@ -19,13 +19,18 @@ const ASK: &str = "ask for the output of `kubectl get configmaps,statefulsets --
 #[derive(Debug)]
 pub(super) struct TextFile {
     pub(super) source: InputSource,
-    is_candidate: bool,
+    pub(super) is_candidate: bool,
+    /// Whether it was reported for holding credentials, which stays true if it is configuration.
+    pub(super) has_credentials: bool,
 }
 
 impl TextFile {
     pub(super) fn of(source: &InputSource, is_candidate: bool) -> Option<Self> {
-        (source.size <= conf::MAX_TEXT_BYTES as u64)
-            .then(|| Self { source: source.clone(), is_candidate })
+        (source.size <= conf::MAX_TEXT_BYTES as u64).then(|| Self {
+            source: source.clone(),
+            is_candidate,
+            has_credentials: false,
+        })
     }
 
     fn load(&self) -> Option<Content> {
@@ -54,7 +59,7 @@ pub(super) fn read(opened: &mut Opened) {
     let listed =
         opened.inputs.iter_mut().filter_map(|it| Some((roles.get_key_value(&it.path)?, it)));
     for ((name, role), input) in listed.collect::<BTreeMap<_, _>>() {
-        if describe(input, *role) {
+        if describe(input, *role, texts.get(name).is_some_and(|it| it.has_credentials)) {
             replaced.insert(name.as_str());
         }
     }
@@ -99,7 +104,7 @@ fn add_stored(opened: &mut Opened) {
 }
 
 /// Says whether the input holds nothing else, so that what other readers said of it no longer applies.
-fn describe(input: &mut ListedInput, role: Role) -> bool {
+fn describe(input: &mut ListedInput, role: Role, has_credentials: bool) -> bool {
     let outcome = outcome_of(role);
     let is_all = matches!(role, Role::File | Role::Included)
         || input.outcome.state == FileState::Ignored
@@ -109,7 +114,7 @@ fn describe(input: &mut ListedInput, role: Role) -> bool {
     }
     if is_all {
         let earlier = std::mem::replace(&mut input.outcome, outcome);
-        if earlier.what == super::kinds::CREDENTIALS {
+        if has_credentials {
             input.outcome.what.extend(["; not read: ", &earlier.what]);
             input.outcome.advice = earlier.advice;
         }

@@ -66,6 +66,7 @@ fn of_snapshot(assembled: snapshot::Assembled, limits: &Arc<Limits>) -> EpochInd
         limits: Arc::clone(limits),
         platform: None,
         configurations: Arc::default(),
+        skipped: Arc::default(),
         bounds: None,
     }
 }
@@ -84,6 +85,7 @@ fn of_archive(assembled: archive::Assembled, limits: &Arc<Limits>) -> EpochIndex
         limits: Arc::clone(limits),
         platform: None,
         configurations: Arc::default(),
+        skipped: Arc::default(),
         bounds: assembled.bounds.map(|both| Box::new(both.map(|one| of_archive(one, limits)))),
     }
 }

@@ -47,6 +47,7 @@ pub struct EpochIndex {
     pub(super) platform: Option<Arc<Platform>>,
     /// The configurations of all inputs.
     pub(super) configurations: Arc<[crate::conf::ServerConfig]>,
+    pub(super) skipped: Arc<[Timestamp]>,
     pub(super) bounds: Option<Box<[Self; 2]>>,
 }
 
@@ -54,6 +55,12 @@ impl EpochIndex {
     /// Start of the epoch by the collector's clock.
     pub fn start(&self) -> Timestamp {
         self.head.start
+    }
+
+    /// The starts of the other epochs with its label that [`Outline::keep`](super::Outline::keep) left out, in order.
+    #[doc(hidden)]
+    pub fn skipped(&self) -> &[Timestamp] {
+        &self.skipped
     }
 
     /// How much of anything is taken from it.

@@ -148,6 +148,7 @@ impl Opening<'_> {
             errors,
             objects,
             texts,
+            has_credentials: _,
             configurations,
             nested,
             problems,

@@ -1,7 +1,8 @@
 //! Finds out which epochs the files of a recording hold without reading them, so that a caller can open only some.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use nats_hindsight_messages::Messages;
@@ -11,7 +12,7 @@ use nats_hindsight_snapshot::format::source::read_up_to;
 
 use super::input::InputSource;
 use super::kinds::Reading;
-use super::{Intake, IntakeError, Progress, Source, discover, parallel, read_inputs};
+use super::{EpochIndex, Intake, IntakeError, Progress, Source, discover, parallel, read_inputs};
 
 /// When an epoch started.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,6 +21,8 @@ pub struct EpochStart {
     pub series: String,
     /// By the clock of its collector.
     pub time: Timestamp,
+    /// Label of its system.
+    pub system: String,
 }
 
 /// The files behind some sources.
@@ -74,6 +77,26 @@ impl Outline {
             progress,
         )
     }
+
+    /// Keeps some of the opened epochs, and lets them know which others there are. Returns the number of those.
+    pub fn keep(&self, intake: &mut Intake, is_wanted: &dyn Fn(&EpochIndex) -> bool) -> usize {
+        let key = |epoch: &EpochIndex| (epoch.head.system.clone(), epoch.start());
+        let listed = self.starts.iter().flatten().map(|it| (it.system.clone(), it.time));
+        let mut skipped: BTreeSet<_> = listed.chain(intake.epochs.iter().map(key)).collect();
+        intake.epochs.retain(is_wanted);
+        for epoch in &intake.epochs {
+            skipped.remove(&key(epoch));
+        }
+        let skipped = Vec::from_iter(skipped);
+        let by_label: BTreeMap<&String, Arc<[Timestamp]>> = skipped
+            .chunk_by(|(one, _), (next, _)| one == next)
+            .map(|same| (&same[0].0, same.iter().map(|(_, time)| *time).collect()))
+            .collect();
+        for epoch in &mut intake.epochs {
+            epoch.skipped = by_label.get(&epoch.head.system).cloned().unwrap_or_default();
+        }
+        skipped.len()
+    }
 }
 
 /// Jumps from one preamble to the next, within the limits `max_frames` and `max_preamble`.
@@ -92,8 +115,11 @@ fn starts_in(file: &InputSource, limits: &Limits) -> Option<BTreeSet<EpochStart>
         }
         read_up_to(source.as_ref(), at + 8, length as usize, &mut bytes).ok()?;
         let Preamble { frame, stored, .. } = Preamble::decode(&bytes)?;
-        starts
-            .insert(EpochStart { series: format!("{folder} {}", frame.system), time: frame.start });
+        starts.insert(EpochStart {
+            series: format!("{folder} {}", frame.system),
+            time: frame.start,
+            system: frame.system,
+        });
         at = (at + 8 + u64::from(length)).checked_add(stored)?;
     }
     None

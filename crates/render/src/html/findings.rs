@@ -10,7 +10,7 @@ use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{
     Event, EventRow, Finding, Line, Moment, Sentence, Severity, SystemReport,
 };
-use nats_hindsight_analyzer::words::{self, count, known, second};
+use nats_hindsight_analyzer::words::{self, at_the_end, count, known, second};
 
 /// Most rows; further ones are counted.
 const ROWS: usize = 300;
@@ -138,7 +138,7 @@ pub(super) fn filter(system: &SystemReport) -> Markup {
                 }
             }
             @if open > 0 && system.epochs.len() > 1 {
-                button type="button" data-q="open" aria-pressed="false" { (open) " open at the end" }
+                button type="button" data-q="open" aria-pressed="false" { (open) " open " (at_the_end(system.ends_early())) }
             }
             output class="soft" {}
             @if lines().next().is_some() { button type="button" class="all" { "Expand all" } }

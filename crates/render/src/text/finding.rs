@@ -123,7 +123,8 @@ fn time(canvas: &mut Canvas, system: &SystemReport, finding: &Finding) {
     }
     if finding.flaps > 0 {
         let before = count(finding.flaps, "earlier occurrence", "earlier occurrences");
-        canvas.labelled(INDENT, "before", &format!("{before} in this recording"));
+        let part = if system.skipped.is_some() { "the epochs read" } else { "this recording" };
+        canvas.labelled(INDENT, "before", &format!("{before} in {part}"));
     }
     if let Some(line) = timeline::line(system, finding) {
         canvas.labelled(INDENT, "timeline", &line);

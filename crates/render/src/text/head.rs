@@ -8,7 +8,7 @@ use nats_hindsight_analyzer::report::{
     EpochRow, FileState, Finding, Input, Report, SystemReport, runs,
 };
 use nats_hindsight_analyzer::words::{
-    between, clock, count, duration_ms, epochs, is_unknown, severities,
+    at_the_end, between, clock, count, duration_ms, epochs, is_unknown, severities,
 };
 
 /// Ends the list of missing data if it does not fit.
@@ -134,7 +134,8 @@ fn findings(report: &Report) -> String {
         0 => String::new(),
         events => format!(", {}", count(events, "event", "events")),
     };
-    format!("Found {words}; {open} open at the end,{unseen} {closed} closed{events}.")
+    let end = at_the_end(report.systems.iter().any(SystemReport::ends_early));
+    format!("Found {words}; {open} open {end},{unseen} {closed} closed{events}.")
 }
 
 /// What is missing, so that no reader takes silence for good news.

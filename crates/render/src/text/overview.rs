@@ -5,6 +5,7 @@ use super::rows::{draw_events, letter};
 use super::{files, problems, story};
 use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::{Event, Line, Report, Severity, SystemReport};
+use nats_hindsight_analyzer::words::at_the_end;
 use nats_hindsight_model::intake::REPORTED_TROUBLE;
 
 /// Lines of a screen. Rows of findings that do not fit are counted.
@@ -102,7 +103,8 @@ fn draw_headlines(canvas: &mut Canvas, report: &Report, systems: &[SystemReport]
     };
     let all = crate::overview::systems(&systems.iter().collect::<Vec<_>>());
     let open = systems.iter().filter(is_open).count();
-    let title = format!("{all}, {open} with something open at the end");
+    let end = at_the_end(systems.iter().any(SystemReport::ends_early));
+    let title = format!("{all}, {open} with something open {end}");
     canvas.wrapped(0, Tone::Strong, &title);
     canvas.blank();
     let most = if systems.len() > BRIEF { 1 } else { usize::MAX };

@@ -134,7 +134,6 @@ fn system(epochs: usize) -> SystemReport {
         clock: None,
         logs: Vec::new(),
         unknown_lines: Vec::new(),
-        range: None,
         system: "prod".into(),
         headline: Headline::default(),
         story: Story::default(),
@@ -175,6 +174,7 @@ fn system(epochs: usize) -> SystemReport {
             not_applicable: 0,
         }],
         coverage: coverage(),
+        ..SystemReport::default()
     }
 }
 

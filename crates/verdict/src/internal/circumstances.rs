@@ -1,6 +1,9 @@
 //! The typed facts of a claim, from which the engine links, groups and ranks findings.
 
+use std::sync::Arc;
+
 use jiff::Timestamp;
+use nats_hindsight_model::conf::UserName;
 use smol_str::SmolStr;
 
 use super::{Relation, Trouble};
@@ -8,7 +11,6 @@ use crate::report::{Sentence, Subject};
 
 /// What a check knows about a finding besides its words.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Circumstances {
     /// Which of the cases of its check it is; empty if the check has only one.
     pub kind: SmolStr,
@@ -38,8 +40,39 @@ pub struct Circumstances {
     pub start: Option<Timestamp>,
     /// Whether the cluster that it is about is a single server without a cluster.
     pub is_standalone: bool,
-    /// Whether it follows from a configuration or a target release, and says what would happen.
-    pub is_prediction: bool,
+    pub timing: Timing,
+    pub bearing: Bearing,
+    /// The logins that were rejected, or that a setting makes a server reject.
+    pub logins: Option<Logins>,
+}
+
+/// Where evidence stands in time. A source without times declares on which side of the dated evidence it belongs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Timing {
+    /// A condition that holds throughout, such as a setting. It says what would happen, and can only be a cause.
+    Standing,
+    #[default]
+    Dated,
+    /// Something that happened at an unknown time, such as a quoted error. Trouble at any time can be its cause.
+    Reported,
+}
+
+/// What a finding means for the move to a target release, whichever severity is configured for it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Bearing {
+    Blocks,
+    #[default]
+    Informs,
+    /// It matters only after the move.
+    Later,
+}
+
+/// Some of the logins to a server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Logins {
+    WithToken,
+    Of(Arc<[UserName]>),
+    OtherThan(Arc<[UserName]>),
 }
 
 /// What the catalogue says of the message behind a finding.

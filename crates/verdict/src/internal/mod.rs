@@ -5,7 +5,7 @@ mod profile;
 mod relation;
 mod trouble;
 
-pub use circumstances::{Circumstances, Gain, Meaning};
+pub use circumstances::{Bearing, Circumstances, Gain, Logins, Meaning, Timing};
 pub use profile::{Marks, Profile, Role};
 pub use relation::Relation;
 pub use trouble::Trouble;

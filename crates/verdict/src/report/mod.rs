@@ -25,6 +25,7 @@ mod readiness;
 mod saved;
 mod sentence;
 mod severity;
+mod skipped;
 mod source;
 mod story;
 mod subject;
@@ -74,6 +75,8 @@ pub use saved::Saved;
 use saved::word::{self, Word};
 pub use sentence::{Piece, Sentence};
 pub use severity::Severity;
+#[doc(hidden)]
+pub use skipped::Skipped;
 #[doc(hidden)]
 pub use source::SourceCoverage;
 pub use story::{Good, Step, Story};
@@ -272,6 +275,10 @@ pub struct SystemReport {
     /// Empty if the range contains no epoch of this system; absent if it leaves out none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub range: Option<Vec<[usize; 2]>>,
+    /// The epochs that `--quick` left out of `epochs`; absent if all were read.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub skipped: Option<Skipped>,
     /// Findings, worst and newest first.
     pub findings: Vec<Finding>,
     /// Trouble that the input shows and cannot prove, the most severe first.

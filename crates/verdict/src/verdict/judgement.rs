@@ -40,6 +40,9 @@ pub fn millis_between(from: Timestamp, to: Timestamp) -> i64 {
     (to.as_millisecond() - from.as_millisecond()).max(0)
 }
 
+/// The members that a check saw to be good, in order. Most verdicts have none, and many may share one list.
+pub(super) type Members = Option<Arc<[SmolStr]>>;
+
 /// How an interval closes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Closing {
@@ -155,7 +158,7 @@ pub fn with_rows<const N: usize>(
 pub struct Judgement {
     /// Verdicts, each with the members that were seen to be good, in order.
     #[doc(hidden)]
-    pub verdicts: Vec<(Arc<Subject>, Verdict, Vec<SmolStr>)>,
+    pub verdicts: Vec<(Arc<Subject>, Verdict, Members)>,
     /// Further verdicts, by the place of the subject in its table.
     #[doc(hidden)]
     pub plain: Vec<(Subjects, Vec<Option<Plain>>)>,

@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use serde_json::Value;
 use smol_str::SmolStr;
 
+use super::judgement::Members;
 use super::{
     Closing, EpochContext, FindingDraft, Judgement, Plain, Reading, Reason, Subjects, Suspicion,
     Verdict,
@@ -84,7 +85,13 @@ impl<'a> Judging<'a> {
         subject: impl Into<Arc<Subject>>,
         members: impl IntoIterator<Item = SmolStr>,
     ) {
-        self.add_ok(subject, members, Closing::cured());
+        self.add_ok(subject, sorted(members), Closing::cured());
+    }
+
+    /// The same for sorted members that many subjects share.
+    #[doc(hidden)]
+    pub fn ok_among(&mut self, subject: impl Into<Arc<Subject>>, members: &Arc<[SmolStr]>) {
+        self.add_ok(subject, Some(Arc::clone(members)), Closing::cured());
     }
 
     /// The subject is good because its bad members left, not because anything was fixed.
@@ -94,7 +101,7 @@ impl<'a> Judging<'a> {
         members: impl IntoIterator<Item = SmolStr>,
         because: String,
     ) {
-        self.add_ok(subject, members, Closing::ended(because));
+        self.add_ok(subject, sorted(members), Closing::ended(because));
     }
 
     /// The subject is bad.
@@ -186,22 +193,21 @@ impl<'a> Judging<'a> {
         self.judgement.unseen.push((facet, subject));
     }
 
-    fn add_ok(
-        &mut self,
-        subject: impl Into<Arc<Subject>>,
-        members: impl IntoIterator<Item = SmolStr>,
-        closing: Closing,
-    ) {
+    fn add_ok(&mut self, subject: impl Into<Arc<Subject>>, members: Members, closing: Closing) {
         let subject = subject.into();
         if self.may_lack_a_server(&subject) {
             return self.unknown(subject, Reason::MembershipUnknown, Vec::new());
         }
-        let mut members: Vec<SmolStr> = members.into_iter().collect();
-        members.sort_unstable();
         self.judgement.verdicts.push((subject, Verdict::Ok(closing), members));
     }
 
     fn add(&mut self, subject: impl Into<Arc<Subject>>, verdict: Verdict) {
-        self.judgement.verdicts.push((subject.into(), verdict, Vec::new()));
+        self.judgement.verdicts.push((subject.into(), verdict, None));
     }
+}
+
+fn sorted(members: impl IntoIterator<Item = SmolStr>) -> Members {
+    let mut members: Vec<SmolStr> = members.into_iter().collect();
+    members.sort_unstable();
+    (!members.is_empty()).then(|| members.into())
 }

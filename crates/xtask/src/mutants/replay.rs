@@ -9,10 +9,11 @@ pub(super) fn replay(said: Judgement, out: &mut Judging<'_>, change: impl Fn(Ver
     let mut verdicts = said.verdicts;
     for (subjects, plain) in said.plain {
         for (subject, verdict) in subjects.iter().zip(plain) {
-            verdicts.extend(verdict.map(|plain| (Arc::clone(subject), plain.into(), Vec::new())));
+            verdicts.extend(verdict.map(|plain| (Arc::clone(subject), plain.into(), None)));
         }
     }
     for (subject, verdict, members) in verdicts {
+        let members = members.as_deref().unwrap_or_default().iter().cloned();
         match change(verdict) {
             Verdict::Ok(closing) if closing == Closing::cured() => out.ok(subject, members),
             Verdict::Ok(closing) => out.ok_ended(subject, members, closing.because),

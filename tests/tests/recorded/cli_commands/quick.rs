@@ -82,6 +82,57 @@ fn a_quick_diff_has_the_same_changes_and_rates() {
 }
 
 #[test]
+fn every_format_and_a_saved_report_say_which_epochs_were_read() {
+    let says = "Only 2 of 6 epochs were read, from 12:22:29 to 12:22:31";
+    let saved = tempfile::Builder::new().suffix(".json").tempfile().unwrap();
+    fs::write(&saved, run("analyze hung-server --quick --format json", &[]).stdout).unwrap();
+    let (bare, own) = (["csv", "jsonl"], ["text", "text --full", "json", "html", "markdown"]);
+    for format in bare.iter().chain(&own).chain(&["sarif", "junit", "github", "prometheus"]) {
+        let line = format!("analyze --format {format}");
+        for ran in [run(&line, &[&"hung-server", &"--quick"]), run(&line, &[&saved.path()])] {
+            let text = if bare.contains(format) { ran.stderr } else { ran.stdout };
+            assert!(text.contains(says) && !text.contains("No problems found"), "{format}: {text}");
+        }
+    }
+}
+
+#[test]
+fn the_last_epoch_read_is_not_called_the_end_of_the_recording() {
+    let folder = fixtures().join("hung-server");
+    for (times, earlier, later) in
+        [("--at 12:21:36", 1, 3), ("--from 12:21:36 --to 12:22:25", 1, 2), ("--at 12:20:55", 0, 5)]
+    {
+        let system = &report(&format!("--quick {times}"), &folder)["systems"][0];
+        assert_eq!(system["skipped"]["earlier"], earlier, "{times}");
+        assert_eq!(system["skipped"]["later"], later, "{times}");
+        assert_eq!(system["headline"]["complete"], false);
+        let text = format!("{} {}", system["headline"], system["story"]);
+        for wrong in ["end of the recording", "at the end", "shows one moment"] {
+            assert!(!text.contains(wrong), "{times}: {text}");
+        }
+    }
+}
+
+#[test]
+fn a_quick_report_that_skips_nothing_is_the_plain_one() {
+    let [plain, quick] = ["", " --quick"].map(|option| {
+        run(&format!("analyze hung-server --from 12:20:58 --format json{option}"), &[])
+    });
+    assert_eq!((&plain.stdout, &plain.stderr), (&quick.stdout, &quick.stderr));
+    assert!(!plain.stdout.contains("\"skipped\":"));
+}
+
+#[test]
+fn show_and_diff_count_the_skipped_epochs() {
+    let show = "show servers hung-server bundles/server_lost --system prod --quick";
+    assert_eq!(list(show, &[])[0]["skipped"]["earlier"], 4);
+    assert!(run(show, &[]).stdout.contains("Only 2 of 6 epochs were read"));
+    let diff = "diff hung-server --quick";
+    assert_eq!(list(diff, &[])[0]["skipped"], 3);
+    assert!(run(diff, &[]).stdout.contains("Epochs were skipped"));
+}
+
+#[test]
 fn a_quick_answer_says_what_it_lacks_and_refuses_an_empty_range() {
     assert!(run("timeline hung-server --quick --from 1m", &[]).stderr.contains("longer history"));
     assert_eq!(run("show servers hung-server --quick --at 2020-01-01", &[]).code, 2);

@@ -1,40 +1,27 @@
 //! The configuration of servers as an input. All files here are composed.
 
+mod beside_logs;
 mod copies;
+mod lines;
 mod one_server;
 mod several;
 mod tables;
 mod upgrade;
 
-mod lines;
-
-use std::fs;
-
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::cli_commands::support::{Ran, command};
+use crate::cli_commands::support::Ran;
+use crate::logs;
 
 /// A folder with these files.
 fn ticket(files: &[(&str, &str)]) -> TempDir {
-    let folder = tempfile::tempdir().unwrap();
-    for (name, text) in files {
-        let path = folder.path().join(name);
-        fs::create_dir_all(path.parent().unwrap()).unwrap();
-        fs::write(path, text).unwrap();
-    }
-    folder
+    logs::folder(files.iter().copied())
 }
 
 /// Runs a command line in that folder.
 fn run(ticket: &TempDir, line: &str) -> Ran {
-    let output = command(&[]).args(line.split(' ')).current_dir(ticket).output().unwrap();
-    let text = |bytes| String::from_utf8(bytes).unwrap();
-    Ran {
-        code: output.status.code().unwrap(),
-        stdout: text(output.stdout),
-        stderr: text(output.stderr),
-    }
+    logs::run(ticket, &line.split(' ').collect::<Vec<_>>())
 }
 
 /// The findings of `analyze` with these arguments, in all systems.

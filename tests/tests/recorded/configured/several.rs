@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use super::{findings, run, ticket};
+use super::{findings, kinds, run, ticket};
 
 #[derive(Deserialize)]
 struct Case {
@@ -90,5 +90,18 @@ fn files_alone_have_no_time_and_ask_for_no_recording() {
     assert!(healthy.stdout.contains("No problem was found in them."), "{healthy:?}");
     for words in ["1970", "ongoing", "began", "gather an archive"] {
         assert!(!faulty.stdout.contains(words) && !healthy.stdout.contains(words), "{words}");
+    }
+}
+
+#[test]
+fn services_of_different_profiles_may_use_one_volume() {
+    let service = |name: &str, profile: &str| {
+        format!(
+            "  {name}:\n    image: nats\n    command: -js -sd /data\n    volumes: ['js:/data']\n    profiles: [{profile}]\n"
+        )
+    };
+    for (profile, expected) in [("plain", &["shared_store"][..]), ("tls", &[])] {
+        let text = format!("services:\n{}{}", service("a", "plain"), service("b", profile));
+        assert_eq!(kinds("CONF_006", &[("compose.yaml", &text)]), expected);
     }
 }

@@ -79,3 +79,22 @@ fn pods_give_the_release_of_their_image() {
     let report = report(ticket(&[("pods.json", &pods)]), &["--target-release", "2.10"]);
     assert!(report["systems"][0]["findings"].to_string().contains("below_floor"));
 }
+
+#[test]
+fn the_own_version_of_an_image_is_no_release() {
+    let files = ticket(&[(
+        "compose.yaml",
+        "services:\n  a:\n    image: acme/nats:1.0.3\n    command: -js\n",
+    )]);
+    let found = findings(&files, ". --target-release latest");
+    assert!(found.iter().all(|it| it["code"] != "UPGRADE_002"), "{found:?}");
+}
+
+#[test]
+fn a_step_names_all_servers_that_it_is_meant_for() {
+    let ran = crate::logs::run(
+        fixtures().join("clients"),
+        &["analyze", ".", "--target-release", "2.12.1"],
+    );
+    assert!(ran.stdout.contains("a1, a2 and a3, prefer 2."), "{ran:?}");
+}

@@ -30,6 +30,29 @@ fn too_many_servers_are_refused() {
 }
 
 #[test]
+fn a_finding_lists_a_bounded_number_of_peers() {
+    let varz = |n: u64| {
+        let (id, name) = (format!("N{n:03}"), format!("a{n:03}"));
+        let load = if n < 3 { 10_000 } else { 300 - n };
+        let start = if n == 299 { "2026-11-20T01:00:00Z" } else { "2026-11-20T00:00:00Z" };
+        let body = json!({
+            "server": { "id": id, "name": name, "cluster": "A", "ver": "2.12.2" },
+            "data": { "server_id": id, "start": start, "now": START, "mem": load << 20, "connections": load },
+        });
+        reply("VARZ", &body.to_string())
+    };
+    let bytes = epoch(START, &[("VARZ", (0..300).map(varz).collect())]);
+    let results = Folder::new().with("crowd.ndjson.zst", &bytes).results();
+    let findings = results.evil().unwrap()["findings"].as_array().unwrap();
+    let details = |code: &str| &findings.iter().find(|it| it["code"] == code).unwrap()["details"];
+    assert_eq!(details("CLUSTER_001")["neighbours"].as_array().unwrap().len(), 100);
+    let hotspot = details("OPT_BALANCE_002");
+    assert!(hotspot["servers"].as_object().unwrap().len() <= 101);
+    assert_eq!(hotspot["servers"]["a299"], 1, "the emptiest server is among them");
+    assert_eq!(hotspot["cause"], "after_restart");
+}
+
+#[test]
 fn too_many_expected_servers_are_refused() {
     let mut head = header(EVIL, START);
     let expected: Vec<Value> = (0..100_000).map(|n| json!({ "id": format!("N{n}") })).collect();

@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use nats_hindsight_checks::causes::QUOTED;
-
 use crate::engine::episode::{Episode, Span};
-use crate::internal::{Role, Trouble};
+use crate::internal::{Role, Timing, Trouble};
 
 /// A server's counters show a chronic problem again within this time after a restart.
 const RESUMES_MS: i64 = 120_000;
@@ -45,8 +43,7 @@ fn was_there(episode: &Episode, start_ms: i64) -> bool {
         && episode.onset.is_none()
         && episode.changes.first().is_some_and(|first| first.severity < episode.worst_severity());
     let was_there = is_first_look || always_repeats || episode.period().by <= start_ms;
-    let is_timeless = QUOTED.contains(&episode.trouble()) || episode.is_from_file();
-    was_there && !has_risen && clock.is_none() && !is_timeless
+    was_there && !has_risen && clock.is_none() && episode.circumstances().timing == Timing::Dated
 }
 
 fn goes_on(episode: &Episode) -> bool {

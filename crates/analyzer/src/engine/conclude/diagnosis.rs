@@ -74,7 +74,7 @@ impl<'a> Reader<'a> {
         let nodes = &self.graph.nodes;
         nodes[at].is_serious()
             && nodes[at].is_chronic
-            && self.graph.chain(at).all(|up| nodes[up].is_chronic || nodes[up].is_from_file())
+            && self.graph.chain(at).all(|up| nodes[up].holds_throughout())
     }
 
     fn root(&self, node: &Node<'_>) -> Root {

@@ -115,7 +115,9 @@ fn absorb(whole: &mut Episode, part: &Episode) {
     let is_better = (is_worse || explains) && part.merging.target != Target::AnySubject;
     if part.merging.target == Target::SameId {
         // The answer of a source is built on the claim that it was asked about.
+        let timing = whole.circumstances().timing;
         whole.claim = part.claim.clone();
+        whole.claim.circumstances_mut().timing = timing;
         add_details(whole, part);
         whole.evidence.extend_from_slice(&part.evidence);
     } else {

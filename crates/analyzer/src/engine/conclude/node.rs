@@ -1,10 +1,10 @@
 //! What linking needs of an episode or a trigger: its place in the system, and in time.
 
-use nats_hindsight_checks::causes::{Observed, QUOTED, setting_explains};
+use nats_hindsight_checks::causes::{Observed, setting_explains};
 
 use crate::engine::episode::{Episode, Period, millis};
 use crate::engine::triggers::Trigger;
-use crate::internal::{Relation, Trouble};
+use crate::internal::{Relation, Timing, Trouble};
 use crate::report::{Severity, Subject};
 use crate::verdict::Claim;
 
@@ -129,7 +129,7 @@ impl<'a> Node<'a> {
     }
 
     pub(super) fn overlaps(&self, other: &Self) -> bool {
-        if QUOTED.contains(&other.trouble) {
+        if other.timing() == Timing::Reported {
             return self.is_serious();
         }
         let slack = if self.is_logged() || other.is_logged() { LOGGED_APART_MS } else { 0 };
@@ -148,33 +148,40 @@ impl<'a> Node<'a> {
         }
     }
 
-    pub(super) fn is_from_file(&self) -> bool {
-        self.episode.is_some_and(Episode::is_from_file)
+    const fn timing(&self) -> Timing {
+        self.claim.circumstances().timing
     }
 
-    fn is_setting_behind(&self, effect: &Episode) -> bool {
+    pub(super) fn holds_throughout(&self) -> bool {
+        self.is_chronic || self.timing() == Timing::Standing
+    }
+
+    /// Whether an effect is of the kind that this standing condition brings about.
+    fn predicts(&self, effect: &Episode) -> bool {
         let observed = Observed {
             trouble: effect.trouble(),
             kind: &effect.circumstances().kind,
+            logins: effect.circumstances().logins.as_ref(),
             evidence: &effect.evidence,
             is_cured: effect.span.closed.is_some() && !effect.claim.is_event(),
             was_good: effect.span.opened.last_good.is_some() && !effect.span.is_exact(),
         };
-        setting_explains(self.trouble, &self.claim.circumstances().kind, &observed)
+        setting_explains(self.trouble, self.claim.circumstances(), &observed)
     }
 
     /// Whether the times allow it to be the cause. With `within_ms`, the effect has to begin that soon after it.
     pub(super) fn may_cause(&self, effect: &Self, within_ms: Option<i64>) -> bool {
-        if effect.is_from_file() {
-            return false;
+        match (self.timing(), effect.timing()) {
+            (_, Timing::Standing) => false,
+            (Timing::Standing, _) => {
+                self.is_serious() && effect.episode.is_some_and(|it| self.predicts(it))
+            }
+            (_, Timing::Reported) => self.is_serious(),
+            (_, Timing::Dated) => self.precedes(effect, within_ms),
         }
-        if self.is_from_file() {
-            return self.is_serious()
-                && effect.episode.is_some_and(|it| self.is_setting_behind(it));
-        }
-        if QUOTED.contains(&effect.trouble) {
-            return self.is_serious();
-        }
+    }
+
+    fn precedes(&self, effect: &Self, within_ms: Option<i64>) -> bool {
         let is_advice = |node: &Self| node.episode.is_some_and(Episode::is_advice);
         if let Some(within) = within_ms {
             return self.clock() == effect.clock()

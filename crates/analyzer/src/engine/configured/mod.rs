@@ -8,7 +8,7 @@ mod source;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use nats_hindsight_model::conf::ServerConfig;
-use nats_hindsight_verdict::configured::Release;
+use nats_hindsight_verdict::releases::Release;
 pub(super) use source::Files;
 
 /// The label of the configurations that belong to no other system.

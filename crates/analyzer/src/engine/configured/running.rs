@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use nats_hindsight_checks::logged_server;
+use nats_hindsight_checks::{logged_server, seat_of};
 use nats_hindsight_model::View;
 use nats_hindsight_model::logs::{self, Kind, SystemLogs};
 use nats_hindsight_model::rows::Declared;
@@ -10,8 +10,6 @@ use nats_hindsight_model::rows::tables::{Server, server};
 use nats_hindsight_model::settings::SettingValue;
 use nats_hindsight_verdict::configured::RunningServer;
 use smol_str::SmolStr;
-
-use crate::report::Subject;
 
 pub(super) const COLUMNS: &[&Declared] = &[
     server::CONFIG_DIGEST.declared(),
@@ -43,14 +41,10 @@ fn in_epoch(view: &View<'_>) -> Vec<RunningServer> {
     let census = view.census();
     let mut all = BTreeMap::new();
     for (id, server) in census.members() {
-        let subject = Subject::Server {
-            cluster: server.cluster_name().clone(),
-            server: server.seat().unwrap_or(id).clone(),
-        };
         all.insert(
             id.as_str(),
             RunningServer {
-                subject,
+                subject: seat_of(id, server),
                 name: server.name.clone(),
                 cluster: server.cluster.clone(),
                 version: server.version.as_ref().map(|it| it.value.clone()),

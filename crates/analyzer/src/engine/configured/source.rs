@@ -1,9 +1,11 @@
 //! Lets checks judge the configurations of one system.
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use nats_hindsight_checks::{readiness, state_effects, with_lines};
+use nats_hindsight_checks::readiness::readiness;
+use nats_hindsight_checks::{SettingLines, state_effects};
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
 use nats_hindsight_model::decode::{DecodeCache, load};
 use nats_hindsight_model::epoch::Epoch;
@@ -16,9 +18,10 @@ use super::{gaps, join, running};
 use crate::check::Check;
 use crate::engine::Options;
 use crate::engine::conclude::{Context, Episodes, Source};
-use crate::engine::episode::{Episode, Merging, Target};
+use crate::engine::episode::{Episode, Merging, Target, Undated};
 use crate::engine::report::SystemEvidence;
-use crate::releases::{Release, Releases};
+use crate::internal::Timing;
+use crate::releases::Releases;
 use crate::report::{
     BlindSpot, CheckTotals, EpochRow, Evidence, Overview, Sentence, SourceCoverage, Subject,
     SystemReport,
@@ -114,10 +117,10 @@ impl<'a> Files<'a> {
         let ConfigFinding { subject, kind, key, severity, mut claim, mut details, evidence } =
             found;
         claim.circumstances_mut().kind = kind.into();
-        claim.circumstances_mut().is_prediction = true;
+        let undated = Undated { timing: Timing::Standing, last: self.last };
         details.insert("kind".to_owned(), kind.into());
         let episode =
-            Episode::timeless(check, subject, severity, claim, &format!("{kind} {key}"), self.last);
+            Episode::timeless(check, subject, severity, claim, &format!("{kind} {key}"), undated);
         let episode =
             Episode { details: details.into(), evidence: self.dated(evidence), ..episode };
         // A file knows the line behind what the same check found in other evidence.
@@ -159,8 +162,8 @@ impl<'a> Files<'a> {
     }
 
     /// An earlier episode with the lines of the settings that its steps name.
-    fn located(&self, known: &Episode, servers: &[&ConfiguredServer<'_>]) -> Option<Episode> {
-        let (claim, evidence) = with_lines(&known.subject, &known.claim, servers)?;
+    fn located(&self, known: &Episode, lines: &SettingLines<'_>) -> Option<Episode> {
+        let (claim, evidence) = lines.added_to(&known.subject, &known.claim)?;
         let merging = Merging { target: Target::SameId, stands_alone: false, explains: false };
         Some(Episode { claim, merging, evidence: self.dated(evidence), ..known.clone() })
     }
@@ -193,6 +196,7 @@ impl Source for Files<'_> {
         self.summarize(&own);
 
         let mut found: BTreeMap<String, Episode> = BTreeMap::new();
+        let (lines, release_matches) = (SettingLines::of(&own), OnceCell::new());
         for check in checks {
             let setup = Setup {
                 servers: &servers,
@@ -202,6 +206,7 @@ impl Source for Files<'_> {
                 target: configurations.target,
                 settings: CheckSettings::new(check, &self.options.settings)
                     .with_workloads(workloads),
+                release_matches: &release_matches,
             };
             for finding in self.judge(&setup, &foreign) {
                 let mut episode = self.episode(check, finding, known);
@@ -216,7 +221,7 @@ impl Source for Files<'_> {
         known
             .all()
             .iter()
-            .filter_map(|it| self.located(it, &own))
+            .filter_map(|it| self.located(it, &lines))
             .chain(found.into_values())
             .collect()
     }
@@ -234,12 +239,11 @@ impl Source for Files<'_> {
                 None => report.checks.push(CheckTotals { ..*totals }),
             }
         }
-        if let Some((major, minor, patch)) = self.evidence.configurations.target {
+        if let Some(target) = self.evidence.configurations.target {
             let own = self.options.settings.inventory.releases.as_deref();
             let data = own.unwrap_or_else(|| Releases::built_in());
             let checks = self.options.selected_for_configuration();
-            report.diagnosis.upgrade =
-                Some(readiness(report, Release(major, minor, patch), data, &checks));
+            report.diagnosis.upgrade = Some(readiness(report, target, data, &checks));
         }
         if self.names.is_empty() {
             return;

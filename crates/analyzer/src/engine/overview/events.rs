@@ -3,15 +3,15 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use nats_hindsight_checks::causes::QUOTED;
+use nats_hindsight_checks::readiness::prevents_move;
 use nats_hindsight_model::order::{IntoMap as _, Order as _};
 
 use super::advice::{self, Asset, Passed};
-use super::files::is_from_file;
 use super::names::Names;
 use super::rows::{Alike, Row, Series, series};
+use super::timeless::{is_reported, is_standing};
 use crate::internal::{Relation, Role};
-use crate::report::{Event, Finding, Line, Severity, Subject};
+use crate::report::{Event, Finding, Line, Severity, Subject, SystemReport};
 
 /// More rows than this that differ only in their times and details are one row.
 const APART: usize = 3;
@@ -24,7 +24,8 @@ struct Rows<'a> {
 }
 
 /// All events, the worst first. Findings that another one reports already are in none.
-pub(super) fn events(findings: &[Finding], names: &Names, passed: &Passed) -> Vec<Event> {
+pub(super) fn events(report: &SystemReport, names: &Names, passed: &Passed) -> Vec<Event> {
+    let findings = &report.findings;
     let series = series(findings);
     let (events, advised) = by_cause(&series);
     let (alone, joined): (Vec<_>, Vec<_>) = events.into_iter().partition(|rows| {
@@ -45,7 +46,7 @@ pub(super) fn events(findings: &[Finding], names: &Names, passed: &Passed) -> Ve
     events.extend(advice::events(advised, names, passed));
     let by_id: BTreeMap<&str, &Finding> =
         findings.iter().map(|finding| (finding.id.as_str(), finding)).into_map();
-    events.sort_by_cached_key(|event| order(event, &by_id));
+    events.sort_by_cached_key(|event| order(event, &by_id, report.diagnosis.upgrade.is_some()));
     events
 }
 
@@ -176,7 +177,8 @@ pub(super) fn event<'a>(
 
 /// The worst first; among equals what is new, what names its cause, what lasts, lost data, what had the most effects, and then what began last. Faults
 /// that only a file shows and the risks of a release come after all other warnings, and advice comes last, by its gain.
-fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>) -> impl Ord + use<> {
+/// With a target release, what prevents the move is the answer, and comes before all of these.
+fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>, has_target: bool) -> impl Ord + use<> {
     let serious = || event.lines.iter().filter(|line| line.severity > Severity::Info);
     let newest = event.lines.iter().map(|line| line.since.epoch).max();
     let advice = event.lines.iter().all(is_advice);
@@ -189,9 +191,9 @@ fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>) -> impl Ord + use<> {
     let problems = || all().filter(|finding| finding.weight() > Severity::Info);
     let (severity, lasts) = weight(event);
     let is_fault = problems().any(|finding| !finding.role.is_risk());
-    let has_happened = problems().any(|finding| !finding.role.is_risk() && !is_from_file(finding));
+    let has_happened = problems().any(|finding| !finding.role.is_risk() && !is_standing(finding));
     let is_new = if severity > Severity::Info {
-        problems().any(|finding| !(finding.background || (has_happened && is_from_file(finding))))
+        problems().any(|finding| !(finding.background || (has_happened && is_standing(finding))))
     } else {
         !advice && all().any(|finding| finding.root_cause.is_some())
     };
@@ -200,7 +202,7 @@ fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>) -> impl Ord + use<> {
         .map(|it| it.claim.circumstances().meaning.as_ref().map_or(1, |it| it.specificity))
         .max();
     // Somebody chose to quote an error, so it yields only to a message that names a cause.
-    let is_quoted = all().any(|it| QUOTED.contains(&it.trouble));
+    let is_quoted = all().any(|it| is_reported(it));
     let weight = (
         has_happened,
         severity,
@@ -215,7 +217,8 @@ fn order(event: &Event, by_id: &BTreeMap<&str, &Finding>) -> impl Ord + use<> {
         serious().count(),
         newest,
     );
-    (advice, Reverse(weight), event.root.clone())
+    let is_answer = has_target && problems().any(|it| prevents_move(it));
+    (advice, !is_answer, Reverse(weight), event.root.clone())
 }
 
 /// The worst severity of an event, and whether something that severe may still last.

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use super::caveat::{Caveat, joined};
 use super::events::{are_mild, is_advice};
 use super::told::{Told, lasts};
-use super::{files, logs, news, not_seen, pasted, since, totals};
+use super::{logs, news, not_seen, pasted, since, timeless, totals};
 use crate::report::{
     Certainty, Finding, Headline, Line, Mark, Sentence, Severity, Story, Subject, SystemReport,
     Unproven,
@@ -65,7 +65,7 @@ pub(super) fn headline(
         also: joined(also(events, report, of_input, is_clear), &known(report)),
         severity: lead.map(|lead| lead.severity),
         open: lead.is_some_and(|lead| lead.open),
-        since: lead.map(|lead| since::since(lead, report.end())).unwrap_or_default(),
+        since: lead.map(|lead| since::since(lead, report)).unwrap_or_default(),
         sure: lead.and_then(sure),
         first_step: step.map(|step| step.says.clone()).unwrap_or_default(),
         not_seen: not_seen::not_seen(report, lead.is_some_and(|it| it.severity > Severity::Info)),
@@ -152,7 +152,10 @@ fn without_findings(report: &SystemReport, of_input: &Caveat) -> Sentence {
     if !report.logs.is_empty() && report.lacks_state() && are_mild(&report.findings) {
         return logs::without_findings(report);
     }
-    if files::has_only_files(report) && are_mild(&report.findings) && report.exceptions.is_empty() {
+    if timeless::has_only_files(report)
+        && are_mild(&report.findings)
+        && report.exceptions.is_empty()
+    {
         let is_judged = report.checks.iter().any(|check| check.ok > 0);
         return if is_judged {
             "No problem was found in them."
@@ -238,6 +241,7 @@ fn also(events: &[Told<'_>], report: &SystemReport, of_input: &Caveat, is_clear:
     let mut lines = report.events.iter().flat_map(|event| &event.lines);
     let is_calm = is_clear
         && report.range.is_none()
+        && report.skipped.is_none()
         && known(report).is_empty()
         && !lines
             .any(|line| (line.open && !line.momentary && !is_advice(line)) || is_recurring(line));

@@ -24,7 +24,7 @@ pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence>
     if report.lacks_state() {
         return all;
     }
-    if report.epochs.len() == 1 && report.logs.is_empty() {
+    if report.epochs.len() == 1 && report.logs.is_empty() && report.skipped.is_none() {
         all.push("the input shows one moment, so restarts and growth cannot be seen".into());
     }
     let silent = servers(report, Why::SILENT, " did not answer");

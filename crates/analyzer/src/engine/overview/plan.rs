@@ -1,12 +1,12 @@
 //! The steps of the story. The first is about the event of the headline, and its command only reads.
 
-use nats_hindsight_checks::causes::{QUOTED, how_to_revert};
+use nats_hindsight_checks::causes::how_to_revert;
 
 use super::caveat::Caveat;
-use super::files::{has_only_files, is_from_file};
 use super::news::leading_change;
 use super::says::subjects;
 use super::steps;
+use super::timeless::{has_only_files, is_reported, is_standing};
 use super::told::{Clause, Told, lasts};
 use crate::internal::Relation;
 use crate::report::{
@@ -42,9 +42,7 @@ pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat)
     }
     // Somebody who quotes an error asks what to do about it, however mild it is.
     if let ([], [lead, ..]) = (serious, mild)
-        && lead
-            .findings()
-            .any(|it| QUOTED.contains(&it.trouble) || it.claim.circumstances().meaning.is_some())
+        && lead.findings().any(|it| is_reported(it) || it.claim.circumstances().meaning.is_some())
     {
         all.extend(first_steps(lead, report));
     }
@@ -101,7 +99,7 @@ fn first_steps(event: &Told<'_>, report: &SystemReport) -> Vec<Step> {
         steps.collect()
     };
     // The line to correct is worth more than what a log can advise.
-    if !event.causes.is_empty() && event.origin().into_iter().all(is_from_file) {
+    if !event.causes.is_empty() && event.has_standing_origin() {
         return lasting(&event.causes);
     }
     // A known cause is worth more than any search for one.
@@ -175,10 +173,10 @@ fn further_steps(event: &Told<'_>, end: &str) -> Vec<Step> {
                 && it.explained_by.is_none()
                 && it.claim.circumstances().meaning.is_some())
     };
-    let has_line = event.origin().into_iter().all(is_from_file);
+    let has_line = event.has_standing_origin();
     let lasting = event
         .clauses()
-        .filter(|it| !has_line || is_from_file(it.first()))
+        .filter(|it| !has_line || is_standing(it.first()))
         .map(|clause| those(clause, may_last));
     lasting.filter_map(|findings| step(event, &findings, 1, end)).take(1).collect()
 }
@@ -187,13 +185,20 @@ fn further_steps(event: &Told<'_>, end: &str) -> Vec<Step> {
 fn named_step(event: &Told<'_>, report: &SystemReport) -> Option<Step> {
     let step = first_steps(event, report).into_iter().next()?;
     let finding = event.findings().find(|finding| step.finding.as_ref() == Some(&finding.id))?;
-    if Subject::is_stand_in(finding.subject.short_name()) && QUOTED.contains(&finding.trouble) {
+    if Subject::is_stand_in(finding.subject.short_name()) && is_reported(finding) {
         return Some(step);
     }
     if step.says.pieces().iter().any(|piece| matches!(piece, Piece::Name(_))) {
         return Some(step);
     }
-    let about = Sentence::from("for ").then(&event.names.with_kind(&[&finding.subject]));
+    let is_alike = |it: &&Finding| {
+        it.code == finding.code
+            && it.subject.kind() == finding.subject.kind()
+            && it.steps.first() == finding.steps.first()
+            && it.commands.first() == finding.commands.first()
+    };
+    let alike: Vec<&Finding> = event.findings().filter(is_alike).collect();
+    let about = Sentence::from("for ").then(&event.names.with_kind(&subjects(&alike)));
     Some(Step { says: about.text(", ").then(&step.says), ..step })
 }
 
@@ -219,9 +224,10 @@ fn look_again(event: &Told<'_>, unseen: &[&Finding], report: &SystemReport) -> O
     if let Some(one) = report.unproven.iter().find(|one| one.subjects.contains(&first.subject)) {
         return Some(Step { finding: Some(first.id.clone()), ..confirm(one, true) });
     }
+    let end = if report.ends_early() { "last epoch read" } else { "end of the recording" };
     let says = Sentence::from("check whether ")
         .then(&event.names.with_kind(&subjects(unseen)))
-        .text(" recovered, which the end of the recording does not show");
+        .text(&format!(" recovered, which the {end} does not show"));
     Some(Step { says, run: command(first, 0), finding: Some(first.id.clone()) })
 }
 

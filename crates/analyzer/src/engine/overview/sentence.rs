@@ -2,8 +2,8 @@
 
 use nats_hindsight_checks::causes::{DELIBERATE, SYMPTOMS};
 
-use super::files::is_restated_by;
 use super::says::subjects;
+use super::timeless::is_restated_by;
 use super::told::{Clause, Told};
 use crate::internal::Trouble;
 use crate::plain::width;

@@ -3,26 +3,23 @@
 use std::collections::BTreeSet;
 
 use super::caveat::joined;
-use super::files::is_from_file;
 use super::names::Names;
 use super::says::subjects;
+use super::timeless::is_standing;
 use super::told::{Told, lasts};
-use crate::report::{Finding, Moment, Sentence, Subject, Trigger, rfc3339};
-use crate::words::{is_unknown, second_beside};
+use crate::report::{Finding, Moment, Sentence, Subject, SystemReport, Trigger, rfc3339};
+use crate::words::{at_the_end, is_unknown, second_beside};
 
 /// Most times that are named; further findings are counted.
 const TIMES: usize = 2;
 
-/// When an event began and ended. `end` is the time of the last epoch.
-pub(super) fn since(event: &Told<'_>, end: &str) -> Sentence {
-    if event.findings().all(is_from_file) {
+/// When an event began and ended.
+pub(super) fn since(event: &Told<'_>, report: &SystemReport) -> Sentence {
+    let end = report.end();
+    if event.findings().all(is_standing) {
         return Sentence::default();
     }
-    let dated = if event.origin().into_iter().all(is_from_file) {
-        event.earliest()
-    } else {
-        event.origin()
-    };
+    let dated = if event.has_standing_origin() { event.earliest() } else { event.origin() };
     if dated.iter().all(|finding| is_unknown(finding.opened.moment.when())) {
         return "unknown: the input does not say when it was made".into();
     }
@@ -30,8 +27,11 @@ pub(super) fn since(event: &Told<'_>, end: &str) -> Sentence {
         .trigger
         .map_or_else(|| began(&event.earliest(), event.names, end), |it| of_trigger(it, end));
     match End::of(event, end) {
-        End { lasts: lasting, .. } if !lasting.is_empty() => began
-            .text(&format!("; still so at the end, {}", second_beside(latest(&lasting, end), end))),
+        End { lasts: lasting, .. } if !lasting.is_empty() => began.text(&format!(
+            "; still so {}, {}",
+            at_the_end(report.ends_early()),
+            second_beside(latest(&lasting, end), end)
+        )),
         End { unseen, .. } if !unseen.is_empty() => began.text("; ").text(&last_seen(&unseen, end)),
         End { over, .. } if !over.is_empty() => began.text("; ").text(&over_by(&over, end)),
         _ => began,
@@ -96,10 +96,12 @@ pub(super) fn began(findings: &[&Finding], names: &Names, end: &str) -> Sentence
 }
 
 /// The state of an event in the last epoch, in whole sentences. It is empty if there is nothing to add to how it began.
-pub(super) fn at_end(event: &Told<'_>, end: &str) -> Sentence {
+pub(super) fn at_end(event: &Told<'_>, report: &SystemReport) -> Sentence {
+    let end = report.end();
     if event.trigger.is_some_and(|trigger| trigger.until.is_none()) && !event.findings().any(lasts)
     {
-        return "Nothing shows that it ended.".into();
+        let part = if report.ends_early() { " that was read" } else { "" };
+        return format!("Nothing{part} shows that it ended.").into();
     }
     let End { lasts: lasting, unseen, mut over } = End::of(event, end);
     // Where a cause is over and its effects are not, those that ended with it add nothing.
@@ -120,6 +122,8 @@ pub(super) fn at_end(event: &Told<'_>, end: &str) -> Sentence {
     let now = second_beside(latest(&lasting, end), end);
     let input = if lasting.iter().any(|finding| finding.last_seen.at.is_some()) {
         "log"
+    } else if report.ends_early() {
+        "part that was read"
     } else {
         "recording"
     };

@@ -75,11 +75,19 @@ pub(super) fn story(
         },
         effect: sentences(&lead.effects, &lead.causes),
         also: also(&rest),
-        at_end: since::at_end(lead, report.end()),
+        at_end: since::at_end(lead, report),
         doubt: doubt(lead),
         sources: sources(lead.findings().flat_map(|finding| &finding.evidence)),
         ..story
     }
+}
+
+/// The findings that get a sentence as the cause.
+pub(super) fn told_as_cause<'a>(events: &[Told<'a>]) -> Vec<&'a Finding> {
+    let lead =
+        leading(events).filter(|it| it.trigger.is_none() && leading_change(events).is_none());
+    let clauses = lead.into_iter().flat_map(|it| &it.causes).take(CLAUSES);
+    clauses.flat_map(|it| &it.findings).copied().collect()
 }
 
 fn meaning(lead: &Told<'_>) -> Sentence {

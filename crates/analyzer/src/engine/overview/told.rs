@@ -7,9 +7,9 @@ use nats_hindsight_model::order::Order as _;
 
 use super::chain::Chains;
 use super::events::{is_advice, offline_servers, weight};
-use super::files::is_from_file;
 use super::names::{Names, rank};
 use super::says::{common_detail, subjects, with_detail};
+use super::timeless::is_standing;
 use crate::internal::Trouble;
 use crate::report::{
     Event, Finding, Precedent, Root, Sentence, Severity, Subject, SystemReport, Trigger,
@@ -194,6 +194,10 @@ impl<'a> Told<'a> {
         clauses.iter().flat_map(|clause| clause.findings.iter().copied()).collect()
     }
 
+    pub(super) fn has_standing_origin(&self) -> bool {
+        self.origin().into_iter().all(is_standing)
+    }
+
     pub(super) fn root_ids(&self) -> BTreeSet<&'a str> {
         self.members
             .iter()
@@ -220,12 +224,11 @@ impl<'a> Told<'a> {
 
     /// Whether all that is wrong in it was there all along.
     pub(super) fn is_background(&self) -> bool {
+        let happened =
+            || self.members.iter().filter(|it| !is_standing(it) && it.weight() > Severity::Info);
         self.severity > Severity::Info
-            && !self.members.iter().all(|it| is_from_file(it) || it.weight() == Severity::Info)
-            && self
-                .members
-                .iter()
-                .all(|it| it.background || is_from_file(it) || it.weight() == Severity::Info)
+            && happened().next().is_some()
+            && happened().all(|it| it.background)
     }
 
     /// The changes shortly before it that no link ties to it, the latest first.
@@ -247,7 +250,7 @@ impl<'a> Told<'a> {
     pub(super) fn earliest(&self) -> Vec<&'a Finding> {
         let origin = self.origin();
         let is_undated = |cause: &&Finding| {
-            matches!(cause.subject, Subject::Workload { .. }) || is_from_file(cause)
+            matches!(cause.subject, Subject::Workload { .. }) || is_standing(cause)
         };
         let effects = self.effects.iter().filter(|clause| !is_undated(&clause.first()));
         match effects.min_by_key(|clause| clause.first().opened.moment.epoch) {

@@ -1,6 +1,8 @@
 //! Decides, once for all findings, whether a server was hung or isolated, or one link was cut. That a server is
 //! down is a finding, and needs no trigger.
 
+use std::collections::BTreeMap;
+
 use nats_hindsight_model::logs::{Kind, Scene, Server};
 
 use super::absences::{Absence, Absences};
@@ -38,13 +40,14 @@ pub(super) fn decide(
             && !hidden.iter().any(|(it, when)| it == server && when.overlaps(period))
     };
     for track in tracks {
-        for alone in track.all().filter(|it| it.was_alone) {
+        let lone: Vec<&Absence> = track.all().filter(|it| it.was_alone).collect();
+        for alone in &lone {
             all.extend(majority::alone(alone, track, scene, episodes));
         }
         for away in track.all().filter(|it| it.was_missed && !it.is_restart() && !it.said_farewell)
         {
             // Seen from a server that is alone, everybody else is away.
-            let is_majority = track.all().any(|it| it.was_alone && it.period.overlaps(away.period));
+            let is_majority = lone.iter().any(|it| it.period.overlaps(away.period));
             if !is_majority && is_open(&all, &away.before.subject, away.period) {
                 all.extend(of_absence(away, scene, episodes));
             }
@@ -170,6 +173,10 @@ fn logged_cuts(scene: Option<&Scene>, episodes: &[Episode]) -> Vec<Trigger> {
         episode.circumstances().related_by(Relation::MissedBy).eq([server])
     };
     let missed: Vec<&Episode> = episodes.iter().filter(|it| is_unresponsive(it)).collect();
+    let mut by_server: BTreeMap<&Subject, Vec<&Episode>> = BTreeMap::new();
+    for one in &missed {
+        by_server.entry(&one.subject).or_default().push(one);
+    }
     let mut all = Vec::new();
     for one in &missed {
         let is_other_end = |other: &&&Episode| {
@@ -178,13 +185,15 @@ fn logged_cuts(scene: Option<&Scene>, episodes: &[Episode]) -> Vec<Trigger> {
                 && is_missed_by(other, &one.subject)
                 && one.period().overlaps(other.period())
         };
-        let Some(other) = missed.iter().find(is_other_end) else { continue };
+        let witness = one.circumstances().related_by(Relation::MissedBy).next();
+        let of_witness = witness.and_then(|server| by_server.get(server));
+        let Some(other) = of_witness.into_iter().flatten().find(is_other_end) else { continue };
         let covering = scene.iter().flat_map(|scene| &scene.servers).filter(|log| {
             log.is_whole()
                 && log.cluster.as_deref() == one.subject.named("cluster")
                 && log.from / 1000 < one.period().by
         });
-        if covering.count() > 2 {
+        if covering.take(3).count() > 2 {
             all.push(link_cut([one.subject.clone(), other.subject.clone()], one.period()));
         }
     }

@@ -42,12 +42,11 @@ pub(super) fn of_servers(
             && started(b) - started(a) > 1000
     };
     let mut all: Vec<Trigger> = restarts.chunk_by(is_next).filter_map(rolling).collect();
+    let removals: Vec<&Episode> =
+        episodes.iter().filter(|it| it.trouble() == Trouble::PeerRemoval).collect();
     for left in orderly.iter().filter(|it| it.after.is_none()) {
-        let is_removal = |it: &&Episode| {
-            it.trouble() == Trouble::PeerRemoval
-                && (it.span.opened_ms() - left.period.by).abs() < STEP_MS
-        };
-        if let Some(removal) = episodes.iter().find(is_removal).map(Episode::period) {
+        let is_near = |it: &&Episode| (it.span.opened_ms() - left.period.by).abs() < STEP_MS;
+        if let Some(removal) = removals.iter().copied().find(is_near).map(Episode::period) {
             let period = Period {
                 after: left.period.after.min(removal.began()),
                 by: left.period.by.min(removal.by),

@@ -8,11 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_verdict::configured::{ConfigFinding, ConfigVerdict, Setup};
 
-use super::ON_CONFIGURATION;
 use super::links::{Topology, dialed};
 use super::listeners::Listener;
 use crate::check::{Check, Scan};
 use crate::internal::Trouble;
+use crate::kit::WITHOUT_REPLIES;
 use ends::{Accepted, Ends};
 use mismatch::Mismatch;
 
@@ -34,7 +34,7 @@ pub(super) static CHECK: Check = Check {
         ("leaf_domain", Trouble::Configuration),
     ]),
     page: include_str!("page.md"),
-    ..ON_CONFIGURATION
+    ..WITHOUT_REPLIES
 };
 
 fn judge(setup: &Setup<'_>) -> Vec<ConfigVerdict> {

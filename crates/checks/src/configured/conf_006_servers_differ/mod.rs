@@ -10,10 +10,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_verdict::configured::{ConfigVerdict, ConfiguredServer, Setup};
 
-use super::ON_CONFIGURATION;
 use super::links::Topology;
 use crate::check::{Check, Scan};
 use crate::internal::Trouble;
+use crate::kit::WITHOUT_REPLIES;
 use crate::report::Severity;
 
 pub(super) static CHECK: Check = Check {
@@ -27,7 +27,7 @@ pub(super) static CHECK: Check = Check {
         ("user_missing", Trouble::LoginSetting),
     ]),
     page: include_str!("page.md"),
-    ..ON_CONFIGURATION
+    ..WITHOUT_REPLIES
 };
 
 const ONE_CLUSTER: &str = "routes put these configurations into one cluster";

@@ -6,7 +6,7 @@ use nats_hindsight_model::conf::Secret;
 use nats_hindsight_verdict::configured::{ConfigFinding, ConfiguredServer};
 
 use super::{ONE_CLUSTER, Outlier, outliers};
-use crate::configured::credentials::{GLOBAL_ACCOUNT, User, Users, secret};
+use crate::configured::credentials::{GLOBAL_ACCOUNT, User, Users, logins, secret};
 use crate::configured::effects::processes;
 use crate::internal::Relation;
 use crate::report::Severity;
@@ -63,7 +63,9 @@ pub(super) fn differences(members: &[&ConfiguredServer<'_>]) -> Vec<ConfigFindin
     let users: Vec<_> = members.iter().map(|it| Users::of_clients(it.config)).collect();
     let complete: Vec<usize> = (0..members.len()).filter(|at| users[*at].is_complete).collect();
     let mut findings: BTreeMap<_, ConfigFinding> = BTreeMap::new();
-    let mut add = |member: usize, finding: ConfigFinding| {
+    let mut concerned: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    let mut add = |member: usize, user, finding: ConfigFinding| {
+        concerned.entry((member, finding.kind)).or_default().push(user);
         if let Some(first) = findings.get_mut(&(member, finding.kind)) {
             first.evidence.extend(finding.evidence);
             first.evidence.truncate(2 * CITED);
@@ -75,10 +77,10 @@ pub(super) fn differences(members: &[&ConfiguredServer<'_>]) -> Vec<ConfigFindin
         for outlier in
             outliers(&all, |it| it.password().filter(|it| matches!(it, Secret::Plain(_))))
         {
-            add(outlier.odd.member, password(&outlier));
+            add(outlier.odd.member, outlier.odd.user, password(&outlier));
         }
         for outlier in outliers(&all, |it| it.user.account) {
-            add(outlier.odd.member, account(&outlier));
+            add(outlier.odd.member, outlier.odd.user, account(&outlier));
         }
         // One more than those who have the user is enough to know the majority.
         let lacking: Vec<usize> = complete
@@ -89,13 +91,16 @@ pub(super) fn differences(members: &[&ConfiguredServer<'_>]) -> Vec<ConfigFindin
             .collect();
         if lacking.len() > all.len() {
             for definition in &all {
-                add(definition.member, extra(definition, members[lacking[0]]));
+                add(definition.member, definition.user, extra(definition, members[lacking[0]]));
             }
         } else {
             for member in lacking {
-                add(member, missing(members[member], &all[0]));
+                add(member, all[0].user, missing(members[member], &all[0]));
             }
         }
+    }
+    for (key, finding) in &mut findings {
+        finding.claim.circumstances_mut().logins = Some(logins(&concerned[key]));
     }
     findings.into_values().collect()
 }

@@ -1,7 +1,7 @@
 //! Servers that joined a cluster with a version of their own. One that soon leaves again may never have belonged to
 //! it, so nobody should be told to bring it back.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use nats_hindsight_model::census::Census;
@@ -20,11 +20,10 @@ pub(super) struct Visitors(BTreeMap<SeatKey, Timestamp>);
 impl Visitors {
     pub(super) fn observe(&mut self, cluster: &Cluster, census: &Census, now: Timestamp) {
         let version = |id| Some(&census.servers.get(id)?.version.as_ref()?.value);
+        let others = cluster.seats.iter().filter(|(_, seat)| !cluster.newcomers.contains(*seat));
+        let others: BTreeSet<_> = others.filter_map(|(id, _)| version(id)).collect();
         for (id, seat) in cluster.seats.iter().filter(|(_, seat)| cluster.newcomers.contains(*seat))
         {
-            let others =
-                cluster.seats.iter().filter(|(_, seat)| !cluster.newcomers.contains(*seat));
-            let others: Vec<_> = others.filter_map(|(id, _)| version(id)).collect();
             if version(id).is_some_and(|own| !others.is_empty() && !others.contains(&own)) {
                 self.0.insert((cluster.key.clone(), seat.clone()), now);
             }

@@ -1,5 +1,7 @@
 //! The certificates with which a server proves who it is.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 use nats_hindsight_model::rows::Column;
 use nats_hindsight_model::rows::tables::{Server, server};
@@ -44,8 +46,9 @@ pub(super) fn of(server: &Seen<'_, Server>) -> Result<Vec<Certificate>, Hidden> 
 
 /// Cites the ends of some certificates.
 pub(super) fn facts(servers: &[Seen<'_, Server>], certificates: &[Certificate]) -> Vec<Fact> {
+    let by_name: BTreeMap<_, _> = servers.iter().rev().map(|it| (it.name(), it)).collect();
     let of = |one: &Certificate| {
-        let server = servers.iter().find(|server| *server.name() == one.server);
+        let server = by_name.get(&one.server);
         server.map(|server| server.told_facts(&[one.column.declared()])).unwrap_or_default()
     };
     certificates.iter().flat_map(of).collect()

@@ -1,6 +1,6 @@
 //! What led to a difference: which servers changed a setting, and who left.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use jiff::{SignedDuration, Timestamp};
@@ -36,10 +36,10 @@ impl History {
     pub(super) fn observe(&mut self, skew: &Skew<'_>, context: &EpochContext) {
         let cluster = skew.cluster;
         self.group.observe(cluster, context);
+        let held: BTreeSet<&SmolStr> = cluster.seats.values().collect();
         self.seats.retain(|seat, _| {
-            let held = cluster.seats.values().any(|held| held == seat);
             let known = cluster.silent.contains_key(seat) || cluster.departed.contains_key(seat);
-            (held || known) && !cluster.shared_seats.contains(seat)
+            (held.contains(seat) || known) && !cluster.shared_seats.contains(seat)
         });
         for id in &cluster.answered {
             let (Some(seat), Some(settings)) = (skew.seat(id), skew.settings(id)) else { continue };
@@ -89,9 +89,9 @@ impl History {
 
     /// Why a difference is over although no remaining server changed what differed.
     pub(super) fn over_because(&self, skew: &Skew<'_>) -> Option<String> {
+        let held: BTreeSet<&SmolStr> = skew.cluster.seats.values().collect();
         let left = self.group.leavers(|seat, values| {
-            let held = skew.cluster.seats.values().any(|held| held == seat);
-            let known = self.seats.get(seat).filter(|_| held)?;
+            let known = self.seats.get(seat).filter(|_| held.contains(seat))?;
             let same = |(setting, value)| known.values.get(setting).is_none_or(|now| now == value);
             Some(values.iter().all(same))
         })?;

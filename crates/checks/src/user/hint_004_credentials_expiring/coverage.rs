@@ -1,11 +1,14 @@
 //! Which servers listed all their connections. Without all of them no user can be judged good.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use nats_hindsight_model::clusters::{Cluster, Clusters};
 use nats_hindsight_model::users::{Listing, UserFacts};
 use smol_str::SmolStr;
 
+use crate::kit::LISTED_SERVERS;
 use crate::report::Subject;
 use crate::subjects::server;
 use crate::verdict::Reason;
@@ -28,8 +31,8 @@ pub(super) struct ConnectionCoverage {
     pub(super) servers: BTreeMap<Subject, ServerCoverage>,
     /// Names of servers, by id.
     pub(super) names: BTreeMap<SmolStr, SmolStr>,
-    /// Ids of the servers whose connections were all seen.
-    pub(super) complete: BTreeSet<SmolStr>,
+    /// Ids of the servers whose connections were all seen, in order.
+    pub(super) complete: Arc<[SmolStr]>,
     /// Whether some server listed only connections of services.
     pub(super) services_only: bool,
     /// Servers that may or may not be there.
@@ -40,6 +43,8 @@ pub(super) struct ConnectionCoverage {
     operator_of_others: Option<bool>,
     /// What the servers listed that were asked only for some accounts.
     lists: Vec<(Subject, Listing)>,
+    /// Those of them that did not list an account, once one of its users was judged.
+    without_account: RefCell<BTreeMap<SmolStr, Vec<Subject>>>,
 }
 
 impl ConnectionCoverage {
@@ -49,20 +54,24 @@ impl ConnectionCoverage {
         for (id, server) in &facts.census.servers {
             coverage.names.insert(id.clone(), server.name.clone());
         }
+        let mut complete = Vec::new();
         for cluster in &clusters.all {
-            coverage.add_cluster(facts, cluster);
+            coverage.add_cluster(facts, cluster, &mut complete);
         }
+        complete.sort_unstable();
+        coverage.complete = complete.into();
+        coverage.doubtful.truncate(LISTED_SERVERS);
         coverage.hidden_from_all = coverage.hidden_from_all();
         coverage
     }
 
-    fn add_cluster(&mut self, facts: &UserFacts, cluster: &Cluster) {
+    fn add_cluster(&mut self, facts: &UserFacts, cluster: &Cluster, complete: &mut Vec<SmolStr>) {
         for (id, name) in &cluster.seats {
             let listing = facts.servers.get(id).cloned().unwrap_or_default();
             let coverage = server_coverage(facts, &listing, self.operator_of_others);
             if let ServerCoverage::Complete { services_only } = coverage {
                 self.services_only |= services_only;
-                self.complete.insert(id.clone());
+                complete.push(id.clone());
                 if !listing.all_accounts {
                     self.lists.push((server(&cluster.key, name), listing));
                 }
@@ -84,9 +93,12 @@ impl ConnectionCoverage {
     /// them.
     pub(super) fn hidden(&self, account: &str) -> Option<(Reason, Vec<Subject>)> {
         self.hidden_from_all.clone().or_else(|| {
-            let other = self.lists.iter().filter(|(_, listing)| !listing.covers(account));
-            let hides: Vec<Subject> = other.map(|(subject, _)| subject.clone()).collect();
-            (!hides.is_empty()).then_some((Reason::ConnectionsIncomplete, hides))
+            let mut known = self.without_account.borrow_mut();
+            let hides = known.entry(account.into()).or_insert_with(|| {
+                let other = self.lists.iter().filter(|(_, listing)| !listing.covers(account));
+                other.take(LISTED_SERVERS).map(|(subject, _)| subject.clone()).collect()
+            });
+            (!hides.is_empty()).then(|| (Reason::ConnectionsIncomplete, hides.clone()))
         })
     }
 
@@ -97,7 +109,7 @@ impl ConnectionCoverage {
         });
         let hidden: Vec<(Reason, Subject)> = hidden.collect();
         if let Some((reason, _)) = hidden.iter().min() {
-            let same = hidden.iter().filter(|(other, _)| other == reason);
+            let same = hidden.iter().filter(|(other, _)| other == reason).take(LISTED_SERVERS);
             return Some((*reason, same.map(|(_, subject)| subject.clone()).collect()));
         }
         let doubtful = !self.doubtful.is_empty();

@@ -161,7 +161,7 @@ impl State {
             }
         }
         self.found.remove(key);
-        out.ok(subject, coverage.complete.clone());
+        out.ok_among(subject, &coverage.complete);
     }
 
     /// Judges users with an open finding that have no connection any more.

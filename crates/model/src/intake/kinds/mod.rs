@@ -37,7 +37,6 @@ pub use errors::ErrorFile;
 pub(super) use log::{Folded, Reading};
 pub use redaction::RedactionNote;
 pub use stored_settings::SettingsFile;
-pub(super) use text::CREDENTIALS;
 
 /// Bytes at the start of a file that decide which rows are tried.
 const HEAD: u64 = 512;
@@ -143,6 +142,8 @@ pub(super) struct Found {
     pub(super) objects: Option<Objects>,
     /// Texts in which configuration is looked for when all inputs are open.
     pub(super) texts: Vec<TextFile>,
+    /// Whether its outcome is the warning that it holds credentials.
+    pub(super) has_credentials: bool,
     /// Configuration that needs no other input.
     pub(super) configurations: Vec<ServerConfig>,
     /// Files in an archive, which are inputs themselves.

@@ -18,8 +18,6 @@ const NAMES: usize = 8;
 
 const NOTHING: &str = "text without NATS replies, server logs or output of the `nats` tool";
 
-pub(in crate::intake) const CREDENTIALS: &str = "credentials or a private key";
-
 const ASK: &str = "ask for the output of `nats audit gather`, or of `curl` on `/varz` and \
                    `/jsz?consumers=true&config=true` of each server";
 
@@ -36,7 +34,10 @@ pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
         None => read(file, &bytes),
     };
     if is_candidate || (found.pieces.is_empty() && found.log.is_none()) {
-        found.texts.extend(TextFile::of(file.input, is_candidate));
+        let text = TextFile::of(file.input, is_candidate);
+        found
+            .texts
+            .extend(text.map(|it| TextFile { has_credentials: found.has_credentials, ..it }));
     }
     Ok(Some(found))
 }
@@ -107,7 +108,9 @@ fn documents(file: &Candidate<'_>, bytes: &[u8]) -> Found {
         let nothing = || Outcome::new(FileState::Ignored, NOTHING, "");
         let mut outcome = unread.or(others.first()).cloned().unwrap_or_else(nothing);
         outcome.advice = outcome.advice.or_else(|| input.explicit.then(|| ASK.to_owned()));
-        return Found::foreign(input, outcome);
+        let has_credentials =
+            unread.is_none() && reading.others.first() == Some(&Other::Credentials);
+        return Found { has_credentials, ..Found::foreign(input, outcome) };
     }
     problems.extend(
         unread.map(|it| input.problem("input_foreign", format!("a part is not read: {it}"))),
@@ -155,9 +158,11 @@ fn outcome_of(other: Other) -> Outcome {
             "settings that resemble a configuration of nats-server, in a form that is not read",
             "ask for the file that the server reads, or for `/varz`",
         ),
-        Other::Credentials => {
-            (FileState::Ignored, CREDENTIALS, "remove the file from the ticket and replace the key")
-        }
+        Other::Credentials => (
+            FileState::Ignored,
+            "credentials or a private key",
+            "remove the file from the ticket and replace the key",
+        ),
         Other::OwnOutput => (FileState::Ignored, "a report or configuration of Hindsight", ""),
         Other::Json => (FileState::Ignored, "JSON in which no reply of NATS was found", ""),
     };

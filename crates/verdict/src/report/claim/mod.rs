@@ -362,6 +362,7 @@ impl Claim {
     pub fn instead_of(mut self, other: &Self) -> Self {
         let own = std::mem::replace(&mut self.circumstances, other.circumstances.clone());
         self.circumstances.meaning = own.meaning;
+        self.circumstances.logins = own.logins;
         self.circumstances.related.splice(0..0, own.related);
         self.contributors = self.contributors.or_else(|| other.contributors.clone());
         self

@@ -1,18 +1,20 @@
-//! Findings in configuration files. They have no time, and show what would happen rather than what did.
+//! Findings from evidence without a time.
 
-use crate::internal::Trouble;
+use crate::internal::{Timing, Trouble};
 use crate::report::{Finding, SourceCoverage, SystemReport};
-use crate::words::is_unknown;
 
-pub(super) fn is_from_file(finding: &Finding) -> bool {
-    finding.claim.circumstances().is_prediction
-        && finding.opened.moment.at.as_deref().is_some_and(is_unknown)
+pub(super) fn is_standing(finding: &Finding) -> bool {
+    finding.claim.circumstances().timing == Timing::Standing
+}
+
+pub(super) fn is_reported(finding: &Finding) -> bool {
+    finding.claim.circumstances().timing == Timing::Reported
 }
 
 /// Whether an effect is only the message in which a server names the same fault.
 pub(super) fn is_restated_by(cause: &Finding, effect: &Finding) -> bool {
     let is_message = effect.momentary && effect.claim.circumstances().meaning.is_some();
-    is_from_file(cause)
+    is_standing(cause)
         && (effect.trouble == Trouble::NotReady
             || (is_message && effect.trouble != Trouble::ClientRejected))
 }

@@ -18,6 +18,8 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
+      # For the test that fetches metrics. It starts a Prometheus of its own.
+      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends prometheus
       # The long tests also build, install and run the packages.
       - run: cargo xtask test --long --locked
       - run: >

@@ -13,9 +13,11 @@ pub mod made_up;
 pub mod misconfigured;
 pub mod outputs;
 pub mod parity;
+pub mod profiles;
 pub mod recording;
 pub mod released;
 pub mod schema;
+pub mod scraped;
 pub mod targets;
 pub mod verdicts;
 

@@ -6,6 +6,7 @@
 
 mod configuration;
 mod cursor;
+mod metrics;
 pub mod seeds;
 mod structs;
 
@@ -33,6 +34,7 @@ use crate::recording::open_folder;
 
 pub use configuration::conf;
 pub use cursor::json;
+pub use metrics::metrics;
 pub use structs::wire;
 
 /// Limits so small that a target that ignores them is noticed by its memory.
@@ -199,6 +201,20 @@ pub fn platform(bytes: &[u8]) {
     if let Some((_, rest)) = nats_hindsight_bundle::platform::printed_in(&text, &"fuzz".into()) {
         let mut lines = rest.lines().zip(text.lines());
         assert!(!text.contains('\n') || lines.all(|(kept, line)| kept.is_empty() || kept == line));
+    }
+    file(bytes);
+}
+
+/// Any bytes as a heap profile. The shares never add up to more than the whole, and the property of [`file`] holds.
+///
+/// # Panics
+/// If the reader has a defect.
+pub fn profile(bytes: &[u8]) {
+    let read = || nats_hindsight_bundle::profile::read(bytes);
+    assert_eq!(read(), read());
+    for profile in open(bytes).profiles() {
+        let row = nats_hindsight_checks::heap::describe(profile, None, None);
+        assert!(row.shares.iter().map(|it| it.percent).sum::<u64>() <= 100, "{row:?}");
     }
     file(bytes);
 }

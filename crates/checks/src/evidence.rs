@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use nats_hindsight_model::census::Server;
 use nats_hindsight_model::connection_lists::InstanceConnection;
 use nats_hindsight_model::order::IntoMap as _;
 use nats_hindsight_model::services::ServiceFacts;
@@ -28,4 +29,10 @@ pub(crate) fn searched(account: &str, facts: &ServiceFacts) -> Vec<Fact> {
         Citation::data(Endpoint::CONNZ, &server, bare).fact("connections searched", total, "total")
     };
     totals.into_iter().map(fact).collect()
+}
+
+/// How many peers a server counts in VARZ.
+pub(crate) fn peer_count(server: &Server) -> Option<Fact> {
+    let varz = Citation::data(Endpoint::VARZ, &server.name, server.url.is_some());
+    Some(varz.fact("remotes", server.remotes?, "remotes"))
 }

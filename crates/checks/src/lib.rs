@@ -24,6 +24,8 @@ pub mod conn;
 pub mod consumer;
 #[doc(hidden)]
 pub mod healthy;
+#[doc(hidden)]
+pub mod heap;
 pub mod inventory;
 pub mod jetstream;
 pub mod leaf;

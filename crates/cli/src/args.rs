@@ -58,9 +58,9 @@ pub(crate) struct Cli {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// Find problems and their causes in recordings and logs, or open a saved report.
+    /// Find problems and their causes in recordings, logs, metrics and other files, or open a saved report.
     Analyze(Box<AnalyzeArgs>),
-    /// Record a running NATS system, once or at an interval.
+    /// Record a running NATS system, once or at an interval, or fetch its history from Prometheus.
     Collect(Box<CollectArgs>),
     /// Record a running NATS system and report problems as they begin and end.
     Watch(Box<WatchArgs>),

@@ -65,6 +65,7 @@ pub(crate) fn run(args: &InspectArgs, rules: &Rules, color: Color) -> Result<Exi
         && survey.logs.is_empty()
         && survey.platform.is_empty()
         && intake.quoted_errors().is_empty()
+        && intake.profiles().is_empty()
         && intake.configurations().is_empty()
     {
         let found = intake.inputs.len() + intake.problems.len();

@@ -3,8 +3,8 @@
 //! The comments on these types are the descriptions in the schemas.
 
 use nats_hindsight_analyzer::report::{
-    AccountValues, ConnectionValues, ConsumerValues, Finding, ServerValues, ServiceValues, Skipped,
-    StreamValues, Table,
+    AccountValues, ConnectionValues, ConsumerValues, Finding, HeapRow, ServerValues, ServiceValues,
+    Skipped, StreamValues, Table,
 };
 use nats_hindsight_analyzer::schema;
 use nats_hindsight_changes::diff::Diff;
@@ -69,6 +69,8 @@ pub enum ShownTable<'a> {
     Connections(&'a Table<ConnectionValues>),
     /// The table of services.
     Services(&'a Table<ServiceValues>),
+    /// What each server uses its heap for.
+    Memory(&'a [HeapRow]),
 }
 
 /// The result of a gate.

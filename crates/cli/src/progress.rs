@@ -1,6 +1,7 @@
 //! Progress bars. They appear only on a terminal.
 
 use std::ops::ControlFlow;
+use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
@@ -18,6 +19,18 @@ impl Progress {
     /// A bar that counts items.
     pub(crate) fn count(what: &'static str) -> Self {
         Self::new(what, "{msg} {bar:30} {pos}/{len}")
+    }
+
+    /// A bar for slow steps, with a clock that runs between them.
+    pub(crate) fn percent(what: &'static str) -> Self {
+        let progress = Self::new(what, "{msg} {bar:30} {percent}% {elapsed}");
+        progress.bar.enable_steady_tick(Duration::from_millis(500));
+        progress
+    }
+
+    /// Prints lines above the bar.
+    pub(crate) fn above(&self, print: impl FnOnce()) {
+        self.bar.suspend(print);
     }
 
     fn new(what: &'static str, template: &str) -> Self {

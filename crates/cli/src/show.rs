@@ -11,7 +11,7 @@ use nats_hindsight_analyzer::plain;
 use nats_hindsight_analyzer::report::SystemReport;
 use nats_hindsight_analyzer::words::first_of;
 use nats_hindsight_render::tables::{self, Kind, Medium};
-use nats_hindsight_render::{json, text};
+use nats_hindsight_render::{heaps, json, text};
 use nats_hindsight_settings::Loader;
 use nats_hindsight_settings::time::Time;
 
@@ -68,6 +68,7 @@ enum Table {
     Accounts,
     Connections,
     Services,
+    Memory,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -82,42 +83,49 @@ enum Format {
 }
 
 impl Table {
-    /// Its layout, and the replies that it is made of.
-    const fn about(self) -> (Kind, &'static str) {
+    /// Its layout if it is a grid, and the replies that it is made of.
+    const fn about(self) -> (Option<Kind>, &'static str) {
         match self {
-            Self::Servers => (Kind::Servers, "VARZ or STATSZ, or `nats server list`"),
-            Self::Streams => (Kind::Streams, "JSZ with streams=true, or `nats stream info`"),
+            Self::Memory => (
+                None,
+                "a file of `nats server request profile heap`, and `hindsight inspect` lists what was not read",
+            ),
+            Self::Servers => (Some(Kind::Servers), "VARZ or STATSZ, or `nats server list`"),
+            Self::Streams => (Some(Kind::Streams), "JSZ with streams=true, or `nats stream info`"),
             Self::Consumers => {
-                (Kind::Consumers, "JSZ with consumers=true, or `nats consumer info`")
+                (Some(Kind::Consumers), "JSZ with consumers=true, or `nats consumer info`")
             }
             Self::Accounts => {
-                (Kind::Accounts, "ACCOUNTZ, account statistics or JSZ with accounts=true")
+                (Some(Kind::Accounts), "ACCOUNTZ, account statistics or JSZ with accounts=true")
             }
             Self::Connections => (
-                Kind::Connections,
+                Some(Kind::Connections),
                 "CONNZ of all connections, which `collect --profile full` records",
             ),
             Self::Services => {
-                (Kind::Services, "replies to $SRV requests, or CONNZ with subscriptions")
+                (Some(Kind::Services), "replies to $SRV requests, or CONNZ with subscriptions")
             }
         }
     }
 
     fn of(self, system: &SystemReport) -> Option<Shown<'_>> {
-        let tables = system.tables.as_ref()?;
+        let tables = system.tables.as_ref();
         let table = match self {
-            Self::Servers => ShownTable::Servers(tables.servers.as_ref()?),
-            Self::Streams => ShownTable::Streams(tables.streams.as_ref()?),
-            Self::Consumers => ShownTable::Consumers(tables.consumers.as_ref()?),
-            Self::Accounts => ShownTable::Accounts(tables.accounts.as_ref()?),
-            Self::Connections => ShownTable::Connections(tables.connections.as_ref()?),
-            Self::Services => ShownTable::Services(tables.services.as_ref()?),
+            Self::Memory if system.heaps.is_empty() => return None,
+            Self::Memory => ShownTable::Memory(&system.heaps),
+            Self::Servers => ShownTable::Servers(tables?.servers.as_ref()?),
+            Self::Streams => ShownTable::Streams(tables?.streams.as_ref()?),
+            Self::Consumers => ShownTable::Consumers(tables?.consumers.as_ref()?),
+            Self::Accounts => ShownTable::Accounts(tables?.accounts.as_ref()?),
+            Self::Connections => ShownTable::Connections(tables?.connections.as_ref()?),
+            Self::Services => ShownTable::Services(tables?.services.as_ref()?),
         };
-        let epoch = system.epochs.get(tables.epoch).filter(|epoch| !epoch.time_unknown);
+        let at = tables.map_or(0, |tables| tables.epoch);
+        let epoch = system.epochs.get(at).filter(|epoch| !epoch.time_unknown);
         let time = epoch.map(|epoch| epoch.time.as_str());
         Some(Shown {
             system: &system.system,
-            epoch: tables.epoch,
+            epoch: at,
             time,
             skipped: system.skipped.as_ref(),
             table,
@@ -138,7 +146,7 @@ pub(crate) fn run(args: &ShowArgs, mut loader: Loader, color: Color) -> Result<E
         args.selection.restrict(at, &intake, &mut options)?;
         intake
     };
-    if intake.epochs.is_empty() && !intake.has_logs() {
+    if args.table != Table::Memory && intake.epochs.is_empty() && !intake.has_logs() {
         print_message("error", sources::without_epochs(&intake));
         return Ok(ExitCode::from(3));
     }
@@ -155,24 +163,26 @@ pub(crate) fn run(args: &ShowArgs, mut loader: Loader, color: Color) -> Result<E
     let (with, without): (Vec<_>, Vec<_>) =
         report.systems.iter().filter(named).partition(|system| args.table.of(system).is_some());
     let (kind, needs) = args.table.about();
+    let name = kind.map_or("memory", Kind::name);
     if with.is_empty() {
-        let text =
-            format!("the input has no data on {} at that time; it needs {needs}", kind.name());
+        let text = format!("the input has no data on {name} at that time; it needs {needs}");
         let is_now = args.at.is_none() && args.selection.to.is_none();
         print_message("error", &if is_now { text.replace(" at that time", "") } else { text });
         return Ok(ExitCode::from(3));
     }
     let shown: Vec<Shown<'_>> = with.iter().filter_map(|system| args.table.of(system)).collect();
-    match args.format {
-        Format::Text => {
+    match (args.format, kind) {
+        (Format::Text, None) => print(color, |style| text::heaps(&with, style))?,
+        (Format::Text, Some(kind)) => {
             print(color, |style| tables_as_text(&with, kind, style, !without.is_empty()))?;
         }
-        Format::Json => printed(json::write(&shown, &mut io::stdout().lock()))?,
-        Format::Csv => print_plain(&tables::csv(&with, kind))?,
+        (Format::Json, _) => printed(json::write(&shown, &mut io::stdout().lock()))?,
+        (Format::Csv, None) => print_plain(&heaps::csv(&with))?,
+        (Format::Csv, Some(kind)) => print_plain(&tables::csv(&with, kind))?,
     }
     if !without.is_empty() {
         let labels: Vec<String> = without.iter().map(|system| system.system.clone()).collect();
-        print_message("note", &format!("no data on {} in {}", kind.name(), first_of(&labels, 10)));
+        print_message("note", &format!("no data on {name} in {}", first_of(&labels, 10)));
     }
     if !report.problems.is_empty() {
         print_message("note", "the input has problems, which `hindsight analyze --full` lists");

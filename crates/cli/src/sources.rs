@@ -135,6 +135,8 @@ pub(crate) fn without_epochs(intake: &Intake) -> &'static str {
         "found only Kubernetes objects, and this needs a recording; `hindsight analyze` reads them"
     } else if !intake.configurations().is_empty() {
         "found only server configuration, and this needs a recording; `hindsight analyze` reads it"
+    } else if !intake.profiles().is_empty() {
+        "found only heap profiles, and this needs a recording; `hindsight analyze` reads them"
     } else if !intake.quoted_errors().is_empty() {
         "found only quoted errors, and this needs a recording; `hindsight analyze` reads them"
     } else {

@@ -63,6 +63,11 @@ impl HttpTarget {
     pub fn host(&self) -> &str {
         &self.host
     }
+
+    /// The login from the URL, as the value of an `Authorization` header.
+    pub(crate) fn login(&self) -> Option<&Secret> {
+        self.login.as_ref()
+    }
 }
 
 impl fmt::Display for HttpTarget {

@@ -5,7 +5,7 @@
 //! and `record` writes them to the snapshot as they were sent. The collector itself reads only a
 //! few fields (`peek`), to decide what to ask next and what the next epoch expects
 //! (`expectations`). `leaf` keeps replies small enough for leaf connections. Between epochs,
-//! `events` listens.
+//! `events` listens. `prometheus` fetches the metrics of a time that nobody recorded.
 
 mod access;
 mod ask;
@@ -19,6 +19,8 @@ mod expectations;
 mod http;
 mod leaf;
 mod peek;
+#[doc(hidden)]
+pub mod prometheus;
 mod record;
 mod release;
 mod renamed;

@@ -1,5 +1,6 @@
 //! The servers of one epoch: which answered, which peers they list, and how requests to each went.
 
+mod counts;
 mod ports;
 mod requests;
 mod servers;
@@ -59,6 +60,8 @@ pub struct Census {
     gathered: bool,
     /// Servers whose requests timed out on the way through another server that answered nothing.
     cut_off: BTreeMap<SmolStr, SmolStr>,
+    has_only_counts: bool,
+    uncounted: BTreeSet<SmolStr>,
 }
 
 /// One server process.
@@ -232,7 +235,10 @@ impl Census {
             && tables.whole();
         let ports = BTreeMap::new();
         let cut_off = requests::cut_off(tables, &servers);
-        let census = Self {
+        let has_only_counts = routes.is_empty()
+            && tables.whole()
+            && !tables.header().asked.endpoints.contains(&Endpoint::ROUTEZ);
+        let mut census = Self {
             servers,
             routes,
             bare_routes,
@@ -243,8 +249,12 @@ impl Census {
             ports,
             gathered,
             cut_off,
+            has_only_counts,
+            uncounted: BTreeSet::new(),
         };
-        Self { ports: ports::of_missing(&census), ..census }
+        census.ports = ports::of_missing(&census);
+        census.uncounted = counts::uncounted(&census);
+        census
     }
 
     /// The servers that answered and are part of this system. A leaf node that shares an account with it is

@@ -13,6 +13,7 @@
 //! | [`settings`], [`version`] | settings of servers, and how versions compare |
 //! | [`connection_lists`], [`events`] | lists of connections, and events that servers publish |
 //! | `logs` | logs of nats-server, as runs and bursts of lines |
+//! | `heap` | heap profiles, by what the memory is used for |
 //! | `names` | what can be told from a name |
 //! | [`expected`] | the servers and services that the collector expected |
 //! | [`systems`], [`clocks`] | which epochs are of one system, and in which order |
@@ -29,6 +30,8 @@ pub mod decode;
 pub mod epoch;
 pub mod events;
 pub mod expected;
+#[doc(hidden)]
+pub mod heap;
 pub mod intake;
 #[doc(hidden)]
 pub mod logs;

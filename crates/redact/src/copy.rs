@@ -31,7 +31,9 @@ pub enum CopyError {
     #[error(transparent)]
     Intake(#[from] IntakeError),
     /// The sources hold nothing that can be read.
-    #[error("found nothing to redact; `hindsight inspect` says what each file is")]
+    #[error(
+        "found nothing to redact; `hindsight inspect` says what each file is, and heap profiles are never copied"
+    )]
     Nothing,
     /// The copy cannot be written.
     #[error(transparent)]
@@ -208,6 +210,7 @@ fn write(
     quoted_errors(redactor, &intake, &mut draft)?;
     configurations(redactor, &intake, &mut draft)?;
     left_out.extend(configuration_losses(&intake));
+    left_out.extend(profile_losses(&intake));
     let lost = epochs(redactor, &intake, &Mutex::new(&mut draft), progress)?;
     note.partly_read += lost;
     let mut own = draft.file(Path::new("redacted.json"), Format::Note, "a reported error")?;
@@ -259,6 +262,11 @@ fn configuration_losses(intake: &Intake) -> BTreeSet<(String, String)> {
         }
     }
     all
+}
+
+fn profile_losses(intake: &Intake) -> BTreeSet<(String, String)> {
+    let why = "heap profiles, which a copy cannot keep; `hindsight show memory` lists their shares";
+    intake.profiles().iter().map(|it| (it.path.clone(), why.to_owned())).collect()
 }
 
 /// Writes each epoch, and counts those that are so damaged that nothing is left of them.

@@ -36,6 +36,8 @@ impl Redactor {
         if let Some(redacted) = &mut header.redacted {
             let from = if epoch.is_saved() {
                 Some(RedactedLine::SAVED)
+            } else if epoch.is_from_metrics() {
+                Some(RedactedLine::METRICS)
             } else {
                 epoch.is_archive().then_some(RedactedLine::ARCHIVE)
             };

@@ -11,7 +11,7 @@ pub fn render(report: &Report) -> String {
     std::iter::once(names).chain(rows).map(|row| line(&row)).collect()
 }
 
-fn line(cells: &[String]) -> String {
+pub(crate) fn line(cells: &[String]) -> String {
     let cells: Vec<String> = cells.iter().map(|cell| quoted(cell)).collect();
     format!("{}\r\n", cells.join(","))
 }

@@ -5,6 +5,8 @@ pub mod csv;
 mod file_line;
 mod files;
 pub mod github;
+#[doc(hidden)]
+pub mod heaps;
 pub mod html;
 mod incident;
 pub mod json;

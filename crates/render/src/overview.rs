@@ -20,9 +20,10 @@ pub(crate) fn systems(systems: &[&SystemReport]) -> String {
 /// A label that nobody chose, such as the address that an archive was gathered from, is left out.
 pub(crate) fn recorded(system: &SystemReport) -> String {
     let label = system.system.as_str();
-    let is_default = ["saved", "localhost", "logs", "kubernetes", "errors", "configuration"]
-        .contains(&label)
-        || label.parse::<IpAddr>().is_ok();
+    let is_default =
+        ["saved", "localhost", "logs", "kubernetes", "errors", "profiles", "configuration"]
+            .contains(&label)
+            || label.parse::<IpAddr>().is_ok();
     let label = if is_default { String::new() } else { format!("{label}, ") };
     let text = match system.epochs.as_slice() {
         [] => "no epoch".to_owned(),

@@ -7,6 +7,8 @@
 mod digest;
 pub mod endpoint;
 pub mod endpoints;
+#[doc(hidden)]
+pub mod fetched;
 pub mod format;
 pub mod json;
 mod keys;

@@ -292,7 +292,7 @@ impl Client {
         Ok(line.trim_end().to_owned())
     }
 
-    fn send(&mut self, text: &str) -> Result<()> {
+    pub(crate) fn send(&mut self, text: &str) -> Result<()> {
         self.reader.get_mut().write_all(text.as_bytes()).map_err(io("writing to the server"))
     }
 }

@@ -20,10 +20,19 @@ pub(crate) fn get(port: u16, path: &str) -> Result<Value, String> {
 /// # Errors
 /// If there is no whole reply.
 pub fn fetch(port: u16, path: &str) -> Result<(u16, Vec<u8>), String> {
+    fetch_within(port, path, PATIENCE)
+}
+
+/// The same for a reply that may take longer.
+pub(crate) fn fetch_within(
+    port: u16,
+    path: &str,
+    limit: Duration,
+) -> Result<(u16, Vec<u8>), String> {
     let failed = |error: std::io::Error| format!("{path} on port {port}: {error}");
     let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
-    let mut stream = TcpStream::connect_timeout(&address, PATIENCE).map_err(failed)?;
-    stream.set_read_timeout(Some(PATIENCE)).map_err(failed)?;
+    let mut stream = TcpStream::connect_timeout(&address, limit).map_err(failed)?;
+    stream.set_read_timeout(Some(limit)).map_err(failed)?;
     // HTTP/1.0 replies are not chunked.
     write!(stream, "GET {path} HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n").map_err(failed)?;
     let mut reply = Vec::new();

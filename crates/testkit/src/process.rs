@@ -1,5 +1,6 @@
 //! Child processes that never outlive the test, even if it panics, is killed or hangs.
 
+use std::fs::File;
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -9,7 +10,7 @@ use std::os::unix::process::CommandExt;
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::error::{KitError, Result, io};
+use crate::error::{KitError, Result, io, io_at};
 use crate::wait::wait_until;
 
 /// No process lives longer than these seconds. That is enough for every test.
@@ -52,6 +53,13 @@ impl Process {
                 Err(error)
             }
         }
+    }
+
+    /// The same for a server, whose standard error is appended to a log file.
+    pub(crate) fn spawn_logged(name: &str, command: &mut Command, log: &Path) -> Result<Process> {
+        let file = File::options().create(true).append(true).open(log);
+        let file = file.map_err(io_at("cannot write", log))?;
+        Self::spawn(name, command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(file))
     }
 
     /// The id of the process.

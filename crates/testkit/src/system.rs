@@ -1,8 +1,7 @@
 //! A running system: real servers on loopback that tests can stop, kill, hang and replace.
 
-use std::fs::{self, File};
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
 use std::time::Duration;
 
 use rustix::process::Signal;
@@ -350,17 +349,11 @@ impl System {
         self.write_config(index)?;
         let plan = &self.plan.servers[index];
         let server = &mut self.servers[index];
-        let path = server.folder.join("server.log");
-        let log = File::options()
-            .create(true)
-            .append(true)
-            .open(&path)
-            .map_err(io_at("cannot write", &path))?;
+        let log = server.folder.join("server.log");
         let mut command = server_command(plan)?;
         // Its own folder and a bare name, so that no path of this machine appears in a reply.
         command.args(["-c", "server.conf"]).current_dir(&server.folder);
-        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
-        server.process = Some(Process::spawn(&plan.name, &mut command)?);
+        server.process = Some(Process::spawn_logged(&plan.name, &mut command, &log)?);
         server.state = State::Running;
         Ok(())
     }

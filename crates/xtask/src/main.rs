@@ -14,6 +14,7 @@ mod mutants;
 mod new_check;
 mod picture;
 mod record;
+mod record_metrics;
 mod record_outcomes;
 mod record_replies;
 mod record_tool;
@@ -50,6 +51,7 @@ enum Task {
     Record(record::Record),
     RecordReplies(record_replies::RecordReplies),
     RecordTool(record_tool::RecordTool),
+    RecordMetrics(record_metrics::RecordMetrics),
     RecordOutcomes(record_outcomes::RecordOutcomes),
     NewCheck(new_check::NewCheck),
     Docs(docs::Docs),
@@ -71,6 +73,7 @@ fn main() -> ExitCode {
         Task::Record(task) => task.run(),
         Task::RecordReplies(task) => task.run(),
         Task::RecordTool(task) => task.run(),
+        Task::RecordMetrics(task) => task.run(),
         Task::RecordOutcomes(task) => task.run(),
         Task::NewCheck(task) => task.run(),
         Task::Docs(task) => task.run(),

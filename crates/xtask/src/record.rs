@@ -42,7 +42,7 @@ pub(crate) struct Record {
     /// Where the archives of the one scenario go, which is replaced
     #[arg(long, value_name = "DIR", requires = "gather_with")]
     out: Option<PathBuf>,
-    /// Have the gatherer take profiles of the servers too, which makes archives large
+    /// Have the gatherer take profiles of the servers too, which takes five seconds for each
     #[arg(long, requires = "gather_with")]
     profiles: bool,
 }

@@ -43,8 +43,9 @@ fn agreed(arguments: &[&str]) -> BTreeSet<String> {
 
 #[test]
 fn findings_agree_with_analyze() {
-    let tickets =
-        ["logs", "platform"].into_iter().flat_map(|it| fs::read_dir(fixture(it)).unwrap());
+    let tickets = ["logs", "metrics", "platform"]
+        .into_iter()
+        .flat_map(|it| fs::read_dir(fixture(it)).unwrap());
     let folders = tickets.map(|entry| entry.unwrap().path()).filter(|path| path.is_dir());
     assert!(folders.map(|path| agreed(&[path.to_str().unwrap()]).len()).sum::<usize>() > 90);
     assert_eq!(agreed(&[&fixture("field/volume-not-attached")]).len(), 1, "objects alone");

@@ -6,6 +6,7 @@ use std::path::Path;
 use serde_json::Value;
 
 pub use super::configuration::configurations;
+pub use super::metrics::histories;
 use crate::bundles::sorted_entries;
 use crate::frames::{files, pieces};
 use crate::recording::fixtures;
@@ -15,7 +16,7 @@ use crate::recording::scenarios;
 const LARGEST: usize = 24 << 10;
 
 /// The seeds of every target, by its name.
-pub fn all() -> [(&'static str, Vec<Vec<u8>>); 10] {
+pub fn all() -> [(&'static str, Vec<Vec<u8>>); 12] {
     [
         ("frame", frames()),
         ("record", records()),
@@ -25,6 +26,8 @@ pub fn all() -> [(&'static str, Vec<Vec<u8>>); 10] {
         ("log", logs()),
         ("platform", objects()),
         ("conf", configurations()),
+        ("metrics", histories()),
+        ("profile", crate::profiles::seeds()),
         ("file", [recordings(), tickets()].concat()),
         ("redact", [recordings(), tickets(), logs(), objects()].concat()),
     ]

@@ -261,6 +261,12 @@ const ADDED: &[(&str, &[&str])] = &[
     ("HINT_032", &["VERSION", "NAME", "CONSUMERS"]),
     ("HINT_033", &["VERSION"]),
     ("HINT_028", META_GROUP),
+    // Without the state of peers, each follower that names the leader is in contact.
+    ("HINT_005", &["CURRENT"]),
+    ("HINT_028", &["CURRENT"]),
+    ("JETSTREAM_008", &["CURRENT"]),
+    ("META_001", &["CURRENT"]),
+    ("META_006", &["CURRENT"]),
     ("OPT_SYS_007", RAFT_NAMES),
     ("OPT_SYS_009", RAFT_NAMES),
     ("OPT_SYS_010", RAFT_NAMES),

@@ -130,6 +130,16 @@ fn mutated_configurations_break_no_rule() {
 }
 
 #[test]
+fn mutated_metrics_break_no_rule() {
+    run(&seeds::histories(), 150, targets::metrics);
+}
+
+#[test]
+fn mutated_heap_profiles_break_no_rule() {
+    run(&nats_hindsight_tests::profiles::seeds(), 600, targets::profile);
+}
+
+#[test]
 fn mutated_logs_break_no_rule() {
     run(&seeds::logs(), 600, targets::log);
 }

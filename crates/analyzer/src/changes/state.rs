@@ -232,12 +232,25 @@ impl Reading {
             .collect()
     }
 
+    /// A server that has just restarted names itself as the leader of its streams, but not yet their Raft groups.
+    fn is_joining(&self, report: &Report<'_>, all: &[Report<'_>]) -> bool {
+        let has_group = |it: &Report<'_>| !text(&it.row, stream::RAFT_GROUP.declared()).is_empty();
+        self.table == TableKind::Streams
+            && !has_group(report)
+            && all
+                .iter()
+                .any(|it| has_group(it) && it.host == text(&it.row, stream::LEADER.declared()))
+    }
+
     /// Reads only the report that counts: that of the leader, or the last one of a server about itself.
     fn thing(&'static self, reports: &[Report<'_>], seen_ms: i64) -> (Thing, Facts) {
         let is_server = self.table == TableKind::Servers;
         let leads =
             |it: &Report<'_>| self.leader.is_some_and(|column| text(&it.row, column) == it.host);
-        let report = reports.iter().rfind(|it| is_server || leads(it)).unwrap_or(&reports[0]);
+        let report = reports
+            .iter()
+            .rfind(|it| is_server || (leads(it) && !self.is_joining(it, reports)))
+            .unwrap_or(&reports[0]);
         let cluster = report.server.and_then(|it| it.cluster.clone());
         let mut facts = Facts {
             watched: Values::read(&self.watched, &report.row),

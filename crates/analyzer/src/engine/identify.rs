@@ -34,7 +34,15 @@ pub(super) fn epochs(intake: &Intake, pool: &ThreadPool) -> Vec<Identity> {
 
 fn epochs_of_run(intake: &Intake, run: &[usize]) -> Vec<Identity> {
     let read = |at: &usize| identity(&intake.epochs[*at]);
-    if intake.epochs[run[0]].is_saved() {
+    let first = &intake.epochs[run[0]];
+    if let Some(servers) = first.processes() {
+        let known = |at: &usize| Identity {
+            servers: Arc::clone(servers),
+            ..without_servers(&intake.epochs[*at])
+        };
+        return run.iter().map(known).collect();
+    }
+    if first.is_saved() || first.is_from_metrics() {
         return saved_run(run.par_iter().map(read).collect());
     }
     let [first, between @ .., last] = run else { return run.iter().map(read).collect() };

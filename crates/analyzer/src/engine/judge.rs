@@ -23,7 +23,7 @@ use super::prefetch::Prefetch;
 use super::range::Range;
 use super::report::SystemEvidence;
 use super::timeline::{Judged, Timeline, Track};
-use super::{Progress, Stage, Stopped, platform, quoted};
+use super::{Progress, Stage, Stopped, heaps, platform, quoted};
 use crate::check::Check;
 use crate::pace::Pace;
 use crate::report::EpochRow;
@@ -77,6 +77,7 @@ impl<'a> Job<'a> {
             logs: (self.logs)().iter().find(|logs| logs.label == system.label),
             workloads: workloads.as_ref(),
             errors: self.errors(),
+            profiles: self.intake.profiles(),
             configurations: self.configurations(),
             takes_leftovers: (self.has_one_system)(),
             unread: self.unread.get_or_init(|| Unread::of(self.intake)),
@@ -156,17 +157,19 @@ impl<'a> Job<'a> {
         )
     }
 
-    /// Judges the configurations and quoted errors that belong to no system, if there are any.
+    /// Judges the configurations, quoted errors and profiles that belong to no system, if there are any.
     pub(super) fn judge_leftovers(&self) -> Option<Judged> {
         // Trouble that the tool states needs a headline too, even if the input has nothing else.
         let is_only_trouble = self.intake.epochs.is_empty()
             && !self.intake.has_logs()
             && self.intake.problems.iter().any(|problem| problem.kind == REPORTED_TROUBLE);
         let has_files = self.configurations().has_leftovers();
-        if (self.has_one_system)()
-            || (self.intake.quoted_errors().is_empty() && !is_only_trouble && !has_files)
-        {
+        if (self.has_one_system)() {
             return None;
+        }
+        if self.intake.quoted_errors().is_empty() && !is_only_trouble && !has_files {
+            let moment = heaps::moment(self.intake.profiles())?;
+            return Some(self.without_epochs((heaps::LABEL, vec![moment]), None, None));
         }
         let label = if has_files { configured::LABEL } else { quoted::LABEL };
         Some(self.without_epochs((label, vec![quoted::moment(label)]), None, None))
@@ -198,6 +201,7 @@ impl<'a> Job<'a> {
             logs,
             workloads,
             errors: if takes_leftovers { self.intake.quoted_errors() } else { Vec::new() },
+            profiles: self.intake.profiles(),
             configurations: self.configurations(),
             takes_leftovers,
             unread,

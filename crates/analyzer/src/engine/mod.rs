@@ -14,7 +14,7 @@
 //! | `fold` | turns verdicts into intervals, by the `numbers` of their subjects |
 //! | `measures`, `thinned` | keep the numbers that checks measure, for curves |
 //! | `figures` | keeps what the overview, the topology and the tables show of the system |
-//! | `epochs`, `logs`, `platform`, `configured`, `quoted` | are the sources of evidence: each says what it shows as `episode`s |
+//! | `epochs`, `logs`, `platform`, `configured`, `quoted`, `heaps` | are the sources of evidence: each says what it shows as `episode`s |
 //! | `triggers` | notes what happened without being a fault: edits, rollouts, surges, cut links and planned work |
 //! | `conclude` | merges these, applies the configuration, links causes, and writes the findings |
 //! | `report`, `overview` | make the report of a system, with its headline and its story |
@@ -33,6 +33,7 @@ mod epochs;
 mod figures;
 mod fold;
 mod follow;
+mod heaps;
 mod identify;
 mod intervals;
 mod judge;
@@ -51,6 +52,7 @@ mod range;
 mod report;
 mod roll;
 mod rounding;
+mod sampled;
 mod stale;
 mod stopwatch;
 mod suspicions;

@@ -52,6 +52,7 @@ pub(super) struct Observed {
 }
 
 /// The parts of an epoch that the report shows, or that the engine needs to judge it.
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub(super) struct EpochSummary {
     pub(super) uuid: String,
     pub(super) collector: String,
@@ -59,6 +60,7 @@ pub(super) struct EpochSummary {
     pub(super) time_unknown: bool,
     /// Whether it is made of saved documents.
     pub(super) is_saved: bool,
+    pub(super) is_from_metrics: bool,
     pub(super) complete: bool,
     pub(super) digest: String,
     pub(super) context: EpochContext,
@@ -149,7 +151,7 @@ pub(super) fn observe(
         joins: of_most,
         requests: Requests::of(&epoch, &wanted),
         gaps: CollectorGaps::of(&epoch, index.was_interrupted(&epoch)),
-        replies: Replies::of(&epoch, &view, checks),
+        replies: Replies::of(&epoch, &view, checks, index.is_from_metrics()),
         epoch: summarize(index, &epoch, context),
         problems: index.problems.iter().cloned().chain(problems).collect(),
     };
@@ -207,6 +209,7 @@ fn summarize(index: &EpochIndex, epoch: &Epoch, context: EpochContext) -> EpochS
         time: epoch.time(),
         time_unknown: index.is_time_unknown(),
         is_saved: index.is_saved(),
+        is_from_metrics: index.is_from_metrics(),
         complete: epoch.complete(),
         digest: epoch.digest.clone(),
         context,

@@ -1,4 +1,4 @@
-//! Completes the evidence that comes from saved documents: where each value stands, and no invented time.
+//! Completes the evidence that comes from saved documents or metrics: where each value stands, and no invented time.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ const LONGEST_AGE: SignedDuration = SignedDuration::from_hours(100 * 365 * 24);
 
 /// `epochs` are those of the report, in its order.
 pub(super) fn complete(episodes: &mut [Episode], epochs: &[&EpochIndex]) {
-    if !epochs.iter().any(|epoch| epoch.is_saved()) {
+    if !epochs.iter().any(|epoch| epoch.is_saved() || epoch.is_from_metrics()) {
         return;
     }
     let is_time_unknown = |epoch: usize| epochs.get(epoch).is_some_and(|it| it.is_time_unknown());
@@ -28,9 +28,14 @@ pub(super) fn complete(episodes: &mut [Episode], epochs: &[&EpochIndex]) {
         }
     }
     for (epoch, facts) in by_epoch {
-        let Some(locator) = epochs.get(epoch).and_then(|index| index.locator()) else { continue };
+        let Some(index) = epochs.get(epoch) else { continue };
+        let (locator, citations) = (index.locator(), index.citations());
         for fact in facts {
-            fact.where_ = locator.find(&fact.endpoint, &fact.source, &fact.path);
+            fact.where_ = match (&locator, &citations) {
+                (Some(lines), _) => lines.find(&fact.endpoint, &fact.source, &fact.path),
+                (_, Some(series)) => series.find(&fact.endpoint, &fact.source, &fact.path),
+                _ => break,
+            };
             if is_time_unknown(epoch) {
                 forget_times(&mut fact.value);
             }

@@ -11,8 +11,7 @@ use super::fold::Fold;
 use crate::check::Check;
 use crate::internal::Timing;
 use crate::report::{
-    CheckTotals, EpochRow, Evidence, Sentence, Severity, SourceCoverage, SystemReport, digest,
-    rfc3339,
+    CheckTotals, EpochRow, Evidence, Severity, SourceCoverage, SystemReport, digest, rfc3339,
 };
 
 /// The label under which errors are reported unless the input has exactly one system.
@@ -95,10 +94,6 @@ impl Source for Errors<'_> {
     fn describe(&self, report: &mut SystemReport, _: &Context<'_>) {
         report.checks.extend_from_slice(&self.totals);
         let coverage = SourceCoverage::of_errors(self.texts.iter().map(|it| it.errors.len()).sum());
-        if report.sources.is_empty() {
-            let part = Sentence::from(coverage.extent.as_str());
-            (report.overview.says, report.overview.parts) = (part.clone(), vec![part]);
-        }
-        report.sources.push(coverage);
+        report.add_source(coverage);
     }
 }

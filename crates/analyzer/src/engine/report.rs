@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use nats_hindsight_model::heap::HeapProfile;
 use nats_hindsight_model::intake::{EpochIndex, TextErrors};
 use nats_hindsight_model::logs::SystemLogs;
 use nats_hindsight_model::order::Order as _;
@@ -12,6 +13,7 @@ use super::configured::{Configurations, Files};
 use super::display::{show_name, show_names};
 use super::epochs::Epochs;
 use super::fold::Fold;
+use super::heaps::Heaps;
 use super::intervals::Intervals;
 use super::logs::Logs;
 use super::options::Extent;
@@ -20,10 +22,10 @@ use super::places;
 use super::platform::Objects;
 use super::quoted::Errors;
 use super::range::Range;
+use super::sampled;
 use super::unknowns::MAX_SUBJECTS;
 use crate::report::{
-    CheckTotals, CoverageRow, EpochRow, Exception, Severity, SourceCoverage, Subject, SystemReport,
-    Unseen,
+    CheckTotals, CoverageRow, EpochRow, Exception, Severity, Subject, SystemReport, Unseen,
 };
 use crate::verdict::UNKNOWN;
 
@@ -36,8 +38,10 @@ pub(super) struct SystemEvidence<'a> {
     pub(super) logs: Option<&'a SystemLogs>,
     pub(super) workloads: Option<&'a Joined>,
     pub(super) errors: Vec<TextErrors<'a>>,
+    /// Those of all systems.
+    pub(super) profiles: &'a [HeapProfile],
     pub(super) configurations: &'a Configurations<'a>,
-    /// Whether configurations that belong to no running server are judged with it.
+    /// Whether loose profiles, and configurations that belong to no running server, are judged with it.
     pub(super) takes_leftovers: bool,
     pub(super) unread: &'a Unread,
 }
@@ -124,6 +128,9 @@ impl Fold<'_> {
         {
             sources.push(Box::new(Errors::new(&evidence.errors, last, self)));
         }
+        if let Some(heaps) = Heaps::of(evidence, self) {
+            sources.push(Box::new(heaps));
+        }
         sources
     }
 
@@ -147,16 +154,13 @@ impl Fold<'_> {
 
     /// What the epochs cover, and what could not be judged in them.
     fn describe(&self, evidence: &SystemEvidence<'_>, range: &Range) -> SystemReport {
-        let (epochs, recorded) = (evidence.rows.len(), evidence.recorded.len());
+        let epochs = evidence.rows.len();
         let covered = range.runs(&(0..epochs).collect());
         let is_whole = epochs == 0 || covered == [[0, epochs - 1]];
         let totals = self.totals.iter().zip(&self.intervals);
         SystemReport {
             system: evidence.label.to_owned(),
-            sources: (recorded > 0)
-                .then(|| SourceCoverage::of_epochs(recorded))
-                .into_iter()
-                .collect(),
+            sources: sampled::coverage(&evidence.recorded),
             epochs: evidence.rows.clone(),
             unproven: self.suspicions.report(
                 &self.checks,

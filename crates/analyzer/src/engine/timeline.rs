@@ -187,9 +187,10 @@ impl<'a> Timeline<'a> {
         if let Some(bounds) = observed.bounds {
             self.keep_decided(&mut judgements, bounds, track, context);
         }
-        if epoch.is_saved {
+        if epoch.is_saved || epoch.is_from_metrics {
             drop_unreadable_settings(&mut judgements);
-        } else {
+        }
+        if !epoch.is_saved {
             self.fold.suspicions.clear();
         }
         for (check, judgement) in judgements.into_iter().enumerate() {

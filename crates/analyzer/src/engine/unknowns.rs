@@ -163,7 +163,7 @@ fn first(subjects: &[Number], numbers: &Numbers) -> Vec<Subject> {
 fn cause_of<'a>(why: Why, hides: &[Subject], subject: &'a Subject) -> (Why, Option<&'a Subject>) {
     let why = match why {
         Why::Of(Reason::ServerSilent | Reason::NoPeer) => Why::SILENT,
-        Why::Of(_) => return (why, None),
+        Why::Of(_) | Why::NotInMetrics => return (why, None),
         of_server => of_server,
     };
     let is_cause = hides.is_empty() && matches!(subject, Subject::Server { .. });

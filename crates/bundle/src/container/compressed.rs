@@ -38,6 +38,25 @@ impl Compression {
     }
 }
 
+/// The content of a source as a stream, whether it is compressed or not.
+pub(crate) fn decompressed<'a>(
+    source: &'a dyn ReadAt,
+    limits: &Limits,
+) -> io::Result<Box<dyn Read + 'a>> {
+    let mut head = Vec::new();
+    StoredReader::new(source, 0).take(4).read_to_end(&mut head)?;
+    let stored = StoredReader::new(source, 0);
+    Ok(match Compression::of(&head) {
+        None => Box::new(stored),
+        Some(Compression::Gzip) => Box::new(MultiGzDecoder::new(stored)),
+        Some(Compression::Zstd) => {
+            let mut reader = zstd::stream::read::Decoder::new(stored)?;
+            reader.window_log_max(limits.max_window_log)?;
+            Box::new(reader)
+        }
+    })
+}
+
 /// Unpacks a source and lists its content: a tar archive, or one entry without a name.
 pub(super) fn open(
     source: &dyn ReadAt,

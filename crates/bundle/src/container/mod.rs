@@ -31,6 +31,7 @@ use nats_hindsight_snapshot::format::source::read_up_to;
 use nats_hindsight_snapshot::format::{Limits, ReadAt};
 
 pub use compact::CompactEntries;
+pub(crate) use compressed::decompressed;
 pub use contents::{Container, Kind};
 #[doc(hidden)]
 pub use diversion::{Diversion, whole};

@@ -14,7 +14,7 @@ pub const MAX_LINE: usize = 64 << 10;
 const BUFFER: usize = 4 * MAX_LINE;
 
 /// A stream as UTF-8 without a byte order mark. `head` has its first bytes, which show whether it is UTF-16.
-pub fn decoded<'a>(head: &[u8], source: impl Read + 'a) -> impl Read + 'a {
+pub fn decoded<R: Read>(head: &[u8], source: R) -> impl Read + use<R> {
     let wide = Some(encoding::of(head).0).filter(|encoding| *encoding != UTF_8);
     DecodeReaderBytesBuilder::new().encoding(wide).utf8_passthru(true).strip_bom(true).build(source)
 }

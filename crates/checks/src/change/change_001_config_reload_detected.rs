@@ -114,8 +114,13 @@ fn bad(reloaded: &[(&Seen<'_, Server>, Loaded)]) -> Bad {
         json!({ "server": server.name(), "time": now.at.to_string(), "content": content(now) })
     });
     let known = reloaded.iter().all(|(_, now)| now.digest.is_some());
-    let words =
-        if known { "" } else { "; servers before 2.11 do not report whether the content changed" };
+    let are_old =
+        reloaded.iter().any(|(server, _)| server.predates(server::CONFIG_DIGEST.declared()));
+    let words = match (known, are_old) {
+        (true, _) => "",
+        (false, true) => "; servers before 2.11 do not report whether the content changed",
+        (false, false) => "; the input does not show whether the content changed",
+    };
     let summary = match names[..] {
         [one] => format!("{one} reloaded its configuration{words}"),
         _ => format!("{} servers reloaded their configuration{words}", names.len()),

@@ -37,7 +37,7 @@ impl ClusterCheck for JetstreamDomainChanged {
     fn judge(servers: &[Seen<'_, Server>], past: &mut Self::Past, _: &Judging<'_>) -> Judged {
         let mut domains: BTreeMap<SmolStr, usize> = BTreeMap::new();
         let with_jetstream: Vec<&Seen<'_, Server>> =
-            servers.iter().filter(|server| server.get(server::JETSTREAM).is_ok()).collect();
+            servers.iter().filter(|server| matches!(server.has_jetstream(), Ok(true))).collect();
         for server in &with_jetstream {
             *domains.entry(server.get(server::JS_DOMAIN)?).or_default() += 1;
         }

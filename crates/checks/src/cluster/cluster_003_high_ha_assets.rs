@@ -56,7 +56,7 @@ impl RowCheck for HighHaAssets {
     const OR_STATSZ: bool = true;
 
     fn judge(server: &Seen<'_, Server>, open: &mut Open, at: &Judging<'_>) -> Judged {
-        if server.row()?.get(server::JETSTREAM).is_err() {
+        if !server.has_jetstream()? {
             return Ok(Outcome::NotApplicable);
         }
         // The meta group is counted in the field and not in the limit.

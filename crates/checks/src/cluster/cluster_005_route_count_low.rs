@@ -3,6 +3,7 @@
 //! No table fits, because a missing route has no row, and pools are remembered by pair of processes, whatever
 //! their cluster is called.
 
+mod counts;
 mod one_sided;
 mod pools;
 
@@ -54,7 +55,7 @@ struct RouteCountLow;
 impl Follow for RouteCountLow {
     type Facts = (Arc<TrackedCensus>, Pools);
     /// The clusters so far, and the pools in the epoch before.
-    type State = (ClusterTracker, Pools, OneSided);
+    type State = (ClusterTracker, Pools, OneSided, counts::Counts);
     const COLUMNS: &'static [&'static Declared] =
         &[server::POOL_SIZE.declared(), route::REMOTE_ID.declared(), route::ACCOUNT.declared()];
 
@@ -63,7 +64,7 @@ impl Follow for RouteCountLow {
     }
 
     fn judge(
-        (tracker, before, one_sided): &mut Self::State,
+        (tracker, before, one_sided, counts): &mut Self::State,
         facts: &Self::Facts,
         out: &mut Judging<'_>,
     ) {
@@ -81,12 +82,16 @@ impl Follow for RouteCountLow {
             if !own.is_empty() {
                 return bad(&own, census, at).into();
             }
+            if let Some(bad) = counts.finding(one, census, at) {
+                return bad.into();
+            }
             match judge(one, census, &lasting, at)? {
                 Outcome::Ok => pools.ok_if_proven(&one.answered, before),
                 other => Ok(other),
             }
         });
         before.clone_from(pools);
+        counts.remember(census);
     }
 }
 

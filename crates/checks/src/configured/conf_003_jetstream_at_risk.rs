@@ -234,12 +234,10 @@ impl RowCheck for DefaultStore {
 
     fn judge(server: &Seen<'_, Server>, (): &mut (), _: &Judging<'_>) -> Judged {
         let row = server.row()?;
-        let (Some(directory), Ok(1..)) =
-            (row.text(server::JS_STORE_DIR), row.get(server::JS_MAX_STORAGE))
-        else {
+        if !matches!(row.get(server::JS_MAX_STORAGE), Ok(1..)) {
             return Ok(Outcome::NotApplicable);
-        };
-        if !is_default_store(directory) {
+        }
+        if !is_default_store(&row.get(server::JS_STORE_DIR)?) {
             return Ok(Outcome::Ok);
         }
         Bad::of(Severity::Warning, temporary_store::claim()).kind(temporary_store::KIND).into()

@@ -1,6 +1,6 @@
 //! `CONSUMER_004`: a stream removed messages before a consumer received them.
 
-use nats_hindsight_model::assets::effective;
+use nats_hindsight_model::assets::{StreamRole, effective};
 use nats_hindsight_model::rows::tables::{
     Consumer, JetStream, Stream, consumer, jetstream, stream,
 };
@@ -8,6 +8,7 @@ use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
 use crate::internal::Trouble;
+use crate::jetstream::interior_deletes;
 use crate::kit::{Bad, Hidden, Judged, ON_CONSUMERS, Outcome, RowCheck, Seen, idle_ms, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -82,6 +83,9 @@ impl RowCheck for ConsumerMissedMessages {
         let before = past.replace(now);
         // Read to its end, a consumer stands one before the first message.
         let next = row.get(consumer::DELIVERED_SEQ)?.saturating_add(1);
+        if seen.has_only_state() {
+            return by_state(seen, next, before, at);
+        }
         let passed_over = stream.get(stream::FIRST_SEQ)?.saturating_sub(next);
         if stream.get(stream::MAX_MSGS_PER_SUBJECT)? > 0 || !is_in_use(&row, at)? {
             return Ok(Outcome::NotApplicable);
@@ -108,6 +112,33 @@ impl RowCheck for ConsumerMissedMessages {
             return Ok(Outcome::Ok);
         }
         missed_messages(missed, seen).into()
+    }
+}
+
+/// Without filters and policies, a loss shows only if every message of a full stream without gaps has been pending
+/// twice, and the consumer stands before the first one. The replica beside the consumer is of the same moment.
+fn by_state(
+    seen: &Seen<'_, Consumer>,
+    next: u64,
+    before: Option<Progress>,
+    at: &Judging<'_>,
+) -> Judged {
+    let row = seen.row()?;
+    let stream = row.above::<Stream>();
+    let (first, messages) = (stream.get(stream::FIRST_SEQ)?, stream.get(stream::MESSAGES)?);
+    if first <= next {
+        return Ok(Outcome::Ok);
+    }
+    let pending = row.get(consumer::PENDING)?.min(before.ok_or(Reason::FirstEpoch)?.pending);
+    let is_lost = pending >= messages
+        && interior_deletes(&stream)? == 0
+        && !StreamRole::of(&stream).holds_state()
+        && is_near_limit(&stream, at.settings.count(&NEAR))?
+        && idle_ms(&row).is_some_and(|idle| idle < at.settings.millis(&IN_USE));
+    if is_lost {
+        missed_messages(first - next, seen).into()
+    } else {
+        Err(Reason::FieldUnseen.into())
     }
 }
 
@@ -172,19 +203,24 @@ fn may_have_expired(stream: &Row<'_, Stream>) -> Result<bool, Hidden> {
 
 /// Whether the stream is deleting its oldest messages because of a limit.
 fn drops_by_itself(stream: &Row<'_, Stream>, near: u64) -> Result<bool, Hidden> {
-    let is_near = |used: u64, most: u64| {
-        most > 0 && u128::from(used) * 100 >= u128::from(most) * u128::from(near)
-    };
-    let limit = |most: i64| u64::try_from(most).unwrap_or(0);
     let (messages, max_age_ms) =
         (stream.get(stream::MESSAGES)?, stream.get(stream::MAX_AGE)? / 1_000_000);
-    let is_full = is_near(messages, limit(stream.get(stream::MAX_MSGS)?))
-        || is_near(stream.get(stream::BYTES)?, limit(stream.get(stream::MAX_BYTES)?));
+    let is_full = is_near_limit(stream, near)?;
     let drops_old = stream.get(stream::DISCARD)? == "old";
     if max_age_ms == 0 || messages == 0 {
         return Ok(is_full && drops_old);
     }
     let now = stream.above::<JetStream>().get(jetstream::NOW)?;
     let age_ms = millis_between(stream.get(stream::FIRST_TS)?, now);
-    Ok((is_full && drops_old) || is_near(u64::try_from(age_ms).unwrap_or(0), max_age_ms))
+    Ok((is_full && drops_old) || is_near(u64::try_from(age_ms).unwrap_or(0), max_age_ms, near))
+}
+
+fn is_near_limit(stream: &Row<'_, Stream>, near: u64) -> Result<bool, Hidden> {
+    let limit = |most: i64| u64::try_from(most).unwrap_or(0);
+    Ok(is_near(stream.get(stream::MESSAGES)?, limit(stream.get(stream::MAX_MSGS)?), near)
+        || is_near(stream.get(stream::BYTES)?, limit(stream.get(stream::MAX_BYTES)?), near))
+}
+
+fn is_near(used: u64, most: u64, percent: u64) -> bool {
+    most > 0 && u128::from(used) * 100 >= u128::from(most) * u128::from(percent)
 }

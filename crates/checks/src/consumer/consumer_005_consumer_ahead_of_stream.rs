@@ -50,6 +50,10 @@ impl RowCheck for ConsumerAheadOfStream {
         let (row, stream) = (seen.row()?, seen.stream()?);
         let (place, last) = (row.get(consumer::DELIVERED_SEQ)?, stream.get(stream::LAST_SEQ)?);
         let before = past.take();
+        // The leader of the stream may have been read long before. The replica beside the consumer was read with it.
+        let beside =
+            row.above::<Stream>().get(stream::LAST_SEQ).ok().filter(|_| seen.has_only_state());
+        let last = last.max(beside.unwrap_or(0));
         let has_delivered = row.get(consumer::DELIVERED).is_ok_and(|delivered| delivered > 0);
         let ahead = if has_delivered { place.saturating_sub(last) } else { 0 };
         at.measure(seen.subject(), Reading::count("sequences ahead of the stream", ahead));
@@ -58,6 +62,9 @@ impl RowCheck for ConsumerAheadOfStream {
             return Ok(Outcome::Ok);
         }
         *past = Some(place);
+        if before != Some(place) && seen.has_only_state() {
+            return Err(Reason::HistoryShort.into());
+        }
         let (at_sequence, end) = (number(place), number(last));
         if before != Some(place) && !is_empty(&stream)? && !seen.is_told_with_stream() {
             let what = format!("at sequence {at_sequence}, ahead of a stream that ends at {end}");

@@ -194,7 +194,11 @@ fn stuck(pending: u64, seconds: i64, is_replicated: bool) -> Bad {
 
 /// Whether messages wait, and so does a client that has room for them.
 fn is_wanted(row: &Row<'_, Consumer>) -> Result<bool, Hidden> {
-    let most = u64::try_from(row.get(consumer::MAX_ACK_PENDING)?).unwrap_or(0);
+    let most = match row.get(consumer::MAX_ACK_PENDING) {
+        // Without outstanding acks there is room under any limit.
+        Err(_) if row.get(consumer::ACK_PENDING)? == 0 => 0,
+        most => u64::try_from(most?).unwrap_or(0),
+    };
     let has_room = most == 0 || row.get(consumer::ACK_PENDING)? < most;
     let has_client = row.get(consumer::WAITING)? > 0 || row.get(consumer::PUSH_BOUND)?;
     Ok(row.get(consumer::PENDING)? > 0 && has_client && has_room)

@@ -2,7 +2,7 @@
 
 use jiff::SignedDuration;
 use jiff::Timestamp;
-use nats_hindsight_model::assets::ConsumerRole;
+use nats_hindsight_model::assets::{ConsumerRole, StreamRole};
 use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
 use nats_hindsight_model::rows::{Declared, Row};
 
@@ -10,7 +10,7 @@ use crate::check::Check;
 use crate::internal::Trouble;
 use crate::kit::{
     Bad, Hidden, Judged, Level, ON_CONSUMERS, Open, Outcome, RowCheck, Seen, consumer_clock,
-    is_within_ack_wait, scan, unprocessed,
+    idle_ms, is_within_ack_wait, scan, unprocessed,
 };
 use crate::report::Severity;
 use crate::settings::Threshold;
@@ -60,17 +60,19 @@ impl RowCheck for WorkerStopped {
 
     fn judge(seen: &Seen<'_, Consumer>, past: &mut Past, at: &Judging<'_>) -> Judged {
         let row = seen.row()?;
-        if ConsumerRole::of(&row)? != ConsumerRole::Durable || row.get(consumer::PAUSED)? {
+        let has_config = !seen.has_only_state();
+        if !is_meant_to_be_read(&row, has_config)? {
             *past = Past::default();
             return Ok(Outcome::NotApplicable);
         }
         let (pending, now) = (row.get(consumer::PENDING)?, at.context.time);
         at.measure(seen.subject(), Reading::count("unprocessed messages", pending));
-        let is_attended = row.get(consumer::WAITING)? > 0 || row.get(consumer::PUSH_BOUND)?;
+        let is_attended =
+            row.get(consumer::WAITING)? > 0 || (has_config && row.get(consumer::PUSH_BOUND)?);
         past.note_activity(&row, is_attended, at)?;
         // A consumer at max_ack_pending cannot deliver, whatever its client does.
-        let is_blocked =
-            Level::of(row.get(consumer::ACK_PENDING)?, row.get(consumer::MAX_ACK_PENDING)?)
+        let is_blocked = has_config
+            && Level::of(row.get(consumer::ACK_PENDING)?, row.get(consumer::MAX_ACK_PENDING)?)
                 .is_reached(100, &mut Open::default())
                 == Some(true);
         if is_attended || is_blocked || pending == 0 {
@@ -84,18 +86,48 @@ impl RowCheck for WorkerStopped {
             return Ok(Outcome::Ok);
         }
         // A pull client has no request waiting while it works.
-        if is_within_ack_wait(&row) && row.get(consumer::DELIVER_SUBJECT)?.is_empty() {
+        let is_too_early = if has_config {
+            is_within_ack_wait(&row) && row.get(consumer::DELIVER_SUBJECT)?.is_empty()
+        } else {
+            may_be_working(&row, at) || (stopped_ms < ORDERED_EXPIRES_MS && may_be_ordered(&row))
+        };
+        if is_too_early {
             return Err(Reason::HistoryShort.into());
         }
         let is_usual = stopped_ms / 2 < past.usual_pause_ms;
-        stopped(stopped_ms, pending, is_usual)
+        stopped(stopped_ms, pending, is_usual, has_config)
             .since(read)
             .columns(Self::COLUMNS[..5].to_vec())
             .into()
     }
 }
 
-fn stopped(stopped_ms: i64, pending: u64, is_usual: bool) -> Bad {
+/// Without the configuration, a consumer that outlives its client is taken for a durable one.
+fn is_meant_to_be_read(row: &Row<'_, Consumer>, has_config: bool) -> Result<bool, Hidden> {
+    if has_config {
+        return Ok(ConsumerRole::of(row)? == ConsumerRole::Durable && !row.get(consumer::PAUSED)?);
+    }
+    Ok(StreamRole::of(&row.above()) != StreamRole::Mqtt)
+}
+
+/// In-progress acks count as the last delivery, and move no counter.
+fn may_be_working(row: &Row<'_, Consumer>, at: &Judging<'_>) -> bool {
+    matches!(row.get(consumer::ACK_PENDING), Ok(1..))
+        && idle_ms(row).is_some_and(|idle| idle < at.settings.millis(&STOPPED_FOR))
+}
+
+/// Client libraries give ordered consumers an `inactive_threshold` of up to five minutes.
+const ORDERED_EXPIRES_MS: i64 = 360_000;
+
+/// Whether it watches a bucket, or has a NUID in its name as the ordered consumers of client libraries do.
+fn may_be_ordered(row: &Row<'_, Consumer>) -> bool {
+    let is_nuid =
+        |part: &str| part.len() == 22 && part.bytes().all(|it| it.is_ascii_alphanumeric());
+    StreamRole::of(&row.above()).holds_state()
+        || row.text(consumer::NAME).is_some_and(|name| name.split('_').any(is_nuid))
+}
+
+fn stopped(stopped_ms: i64, pending: u64, is_usual: bool, has_config: bool) -> Bad {
     let step = Phrase::from("check the application that reads from ")
         .subject()
         .text(": it may be running, but no longer pulls or subscribes");
@@ -107,6 +139,11 @@ fn stopped(stopped_ms: i64, pending: u64, is_usual: bool) -> Bad {
         .detail(format!("no client for {}, {}", no_less_than(stopped_ms), unprocessed(pending)))
         .afterwards(Phrase::from("to find the cause, read the logs of the clients of ").subject())
         .concluded(because);
+    let claim = if has_config {
+        claim
+    } else {
+        claim.concluded("its backlog grew without a delivery or an ack; the input does not show whether it is paused")
+    };
     Bad::of(if is_usual { Severity::Info } else { Severity::Warning }, claim)
 }
 
@@ -145,6 +182,12 @@ impl Past {
             acked: row.get(consumer::ACKED)?,
             outstanding: row.get(consumer::ACK_PENDING)?,
         };
+        // Without `created`, only its deliveries show that a consumer was recreated.
+        if row.get(consumer::CREATED).is_err()
+            && self.counters.is_some_and(|it| it.delivered > counters.delivered)
+        {
+            *self = Self::default();
+        }
         // A restart resets the reported times, so only the counters prove activity.
         let has_moved = self.counters.replace(counters).is_some_and(|before| {
             before.delivered < counters.delivered

@@ -69,7 +69,7 @@ impl Requests {
         servers: &[Seen<'_, Server>],
     ) -> Result<Option<Self>, Hidden> {
         let (mut all, mut found, mut compared) = (Self::default(), false, false);
-        for server in servers.iter().filter(|server| server.get(server::JETSTREAM).is_ok()) {
+        for server in servers.iter().filter(|server| matches!(server.has_jetstream(), Ok(true))) {
             found = true;
             let (start, now) = (server.get(server::START)?, server.get(server::NOW)?);
             let known = before.0.entry(server.name().clone()).or_insert_with(|| Counters {

@@ -1,5 +1,6 @@
 //! `HINT_009`: a stream lost its most recent messages.
 
+use nats_hindsight_model::assets::effective;
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 use smol_str::SmolStr;
@@ -7,7 +8,9 @@ use smol_str::SmolStr;
 use crate::check::Check;
 use crate::internal::{Relation, Trouble};
 use crate::jetstream::origin::has_foreign_sequence;
-use crate::kit::{Bad, Hidden, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, scan};
+use crate::kit::{
+    Bad, Hidden, Identity, Judged, ON_STREAMS, Outcome, RowCheck, Seen, member_count, scan,
+};
 use crate::report::Severity;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Suspicion, Verb};
 use crate::words::{number, quantity};
@@ -31,6 +34,8 @@ struct Highest {
     sequence: u64,
     /// Which stream it was. Servers before 2.9.7 do not report that.
     identity: Option<Identity>,
+    /// Its Raft group, which is new for a recreated stream. It stands in where the row has no configuration.
+    group: Option<SmolStr>,
     /// The process that had it, if the stream is on one server.
     process: Option<SmolStr>,
 }
@@ -56,11 +61,27 @@ impl RowCheck for StreamWentBack {
         at.measure(stream.subject(), Reading::count("last sequence", last));
         let server = only_server(stream);
         let process = server.and_then(|server| stream.attendance().process(server)).cloned();
-        let now = Highest { sequence: last, identity, process };
+        let is_bare = identity.is_none() && stream.get(stream::REPLICAS).is_err();
+        let group = stream
+            .get(stream::LEADER)
+            .and(stream.get(stream::RAFT_GROUP))
+            .ok()
+            .filter(|it| is_bare && !it.is_empty());
+        // A server that has just restarted reports its own old state, until it has joined the group again.
+        if is_bare && group.is_none() && highest.as_ref().is_some_and(|it| it.group.is_some()) {
+            return Err(Reason::Settling.into());
+        }
+        let now = Highest { sequence: last, identity, group, process };
         let is_first = highest.is_none();
         // Another stream of the same name begins at 0.
         let is_same = |before: &Highest| {
-            before.identity.as_ref().zip(now.identity.as_ref()).map(|(of, now)| of.is_same(now))
+            let by_group = before.group.as_ref().zip(now.group.as_ref()).map(|(of, now)| of == now);
+            before
+                .identity
+                .as_ref()
+                .zip(now.identity.as_ref())
+                .map(|(of, now)| of.is_same(now))
+                .or(by_group)
         };
         let before = highest
             .take()
@@ -69,28 +90,32 @@ impl RowCheck for StreamWentBack {
             *highest = Some(now);
             return if is_first { Err(Reason::FirstEpoch.into()) } else { Ok(Outcome::Ok) };
         };
+        let has_restarted =
+            before.process.as_ref().zip(now.process.as_ref()).is_some_and(|(was, is)| was != is);
         if is_same(&before).is_none() {
             let what =
                 format!("gone back from sequence {} to {}", number(before.sequence), number(last));
             let proof = "`nats stream info` shows when the stream was created, and so whether it was recreated or lost messages";
-            *highest = Some(now);
+            // Across a restart, a loss is likelier than a deletion, so the suspicion stands.
+            *highest = Some(if is_bare && has_restarted { before } else { now });
             let suspicion = Suspicion::new(Verb::HAVE, what, proof);
             return Err(Hidden::from(Reason::FieldUnseen).suspecting(suspicion));
         }
-        let has_restarted =
-            before.process.as_ref().zip(now.process).is_some_and(|(was, is)| *was != is);
+
         let sequence = before.sequence;
         *highest = Some(Highest { identity: now.identity, ..before });
         lost(stream, (sequence, last), server.filter(|_| has_restarted))?.into()
     }
 }
 
+fn replicas(stream: &Seen<'_, Stream>) -> Result<u64, Hidden> {
+    stream.get(stream::REPLICAS).or_else(|_| member_count(&stream.row()?))
+}
+
 /// The server of a stream that has one replica.
 fn only_server<'a>(stream: &Seen<'a, Stream>) -> Option<&'a SmolStr> {
     match stream.context().told.as_slice() {
-        [only] if stream.get(stream::REPLICAS).is_ok_and(|replicas| replicas < 2) => {
-            Some(only.server())
-        }
+        [only] if replicas(stream).is_ok_and(|replicas| replicas < 2) => Some(only.server()),
         _ => None,
     }
 }
@@ -101,8 +126,8 @@ fn lost(
     (before, last): (u64, u64),
     restarted: Option<&SmolStr>,
 ) -> Result<Bad, Hidden> {
-    let in_memory = stream.get(stream::STORAGE)? == "memory";
-    let is_expected = in_memory && stream.get(stream::REPLICAS)? < 2;
+    let in_memory = effective::storage(&stream.row()?)? == "memory";
+    let is_expected = in_memory && replicas(stream)? < 2;
     let step = if is_expected {
         Phrase::from("if the messages of ")
             .subject()

@@ -2,7 +2,8 @@
 //!
 //! It judges streams that have no row any more, and follows a server from one seat to another.
 
-use std::collections::BTreeMap;
+use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use jiff::Timestamp;
@@ -58,6 +59,33 @@ struct Known {
 type Servers = BTreeMap<Arc<Subject>, Result<Option<Arc<Keeper>>, Hidden>>;
 type Memory = BTreeMap<Arc<Subject>, Known>;
 
+/// All servers, as they were and as they are.
+struct Fleet<'a> {
+    memory: &'a Memory,
+    servers: &'a Servers,
+    /// Built only when a stream is missing, which is rare.
+    holders: OnceCell<BTreeMap<&'a Key, BTreeSet<&'a Subject>>>,
+}
+
+impl Fleet<'_> {
+    /// The servers that have or had a stream of this name, in order.
+    fn holders(&self, key: &Key) -> impl Iterator<Item = &Subject> {
+        let all = self.holders.get_or_init(|| {
+            let before = self.memory.iter().map(|(seat, known)| (seat, &known.last));
+            let now = self.servers.iter();
+            let now = now.filter_map(|(seat, now)| Some((seat, now.as_ref().ok()?.as_ref()?)));
+            let mut all: BTreeMap<&Key, BTreeSet<&Subject>> = BTreeMap::new();
+            for (seat, keeper) in before.chain(now) {
+                for stream in &keeper.streams {
+                    all.entry(&stream.key).or_default().insert(seat);
+                }
+            }
+            all
+        });
+        all.get(key).into_iter().flatten().copied()
+    }
+}
+
 impl Follow for StreamsVanished {
     type Facts = Servers;
     type State = Memory;
@@ -73,9 +101,10 @@ impl Follow for StreamsVanished {
 
     fn judge(memory: &mut Memory, servers: &Servers, out: &mut Judging<'_>) {
         let former_seats = follow_into_clusters(memory, servers);
+        let fleet = Fleet { memory, servers, holders: OnceCell::new() };
         let looked = servers.iter().map(|(seat, now)| {
             let now = now.as_ref().map_err(Hidden::clone)?.as_ref();
-            now.map(|now| look(seat, now, (memory, servers), out)).transpose()
+            now.map(|now| look(seat, now, &fleet, out)).transpose()
         });
         let looked: Vec<Result<Option<Known>, Hidden>> = looked.collect();
         for (seat, looked) in servers.keys().zip(looked) {
@@ -118,7 +147,7 @@ fn follow_into_clusters(memory: &mut Memory, servers: &Servers) -> Vec<Subject> 
 fn look(
     seat: &Subject,
     now: &Arc<Keeper>,
-    (memory, servers): (&Memory, &Servers),
+    fleet: &Fleet<'_>,
     at: &Judging<'_>,
 ) -> Result<Known, Hidden> {
     let mut known = Known {
@@ -127,7 +156,7 @@ fn look(
         restarted: None,
         lost: BTreeMap::new(),
     };
-    let Some(before) = memory.get(seat) else { return Ok(known) };
+    let Some(before) = fleet.memory.get(seat) else { return Ok(known) };
     known.restarted =
         if before.last.process == now.process { before.restarted } else { Some(now.start) };
     let still_lost = before
@@ -139,7 +168,7 @@ fn look(
         |was: &&Kept| was.messages > 0 && now.get(&was.key).is_none_or(|it| !it.may_continue(was));
     for was in before.last.streams.iter().filter(|_| known.restarted.is_some()).filter(is_missing) {
         let is_offline = was.level > now.level && before.last.process != now.process;
-        if known.lost.len() < REMEMBERED && (is_offline || is_lost(was, (memory, servers), at)?) {
+        if known.lost.len() < REMEMBERED && (is_offline || is_lost(was, fleet, at)?) {
             known.lost.entry(was.key.clone()).or_insert_with(|| (was.clone(), before.epoch));
         }
     }
@@ -147,18 +176,16 @@ fn look(
 }
 
 /// Whether no server has a stream any more, and all that had it have restarted. Without a restart somebody deleted it.
-fn is_lost(
-    was: &Kept,
-    (memory, servers): (&Memory, &Servers),
-    at: &Judging<'_>,
-) -> Result<bool, Hidden> {
+fn is_lost(was: &Kept, fleet: &Fleet<'_>, at: &Judging<'_>) -> Result<bool, Hidden> {
     let has_it = |keeper: &Keeper| keeper.get(&was.key).is_some_and(|it| it.continues(was));
-    if servers.values().flatten().flatten().any(|now| has_it(now)) {
+    let now = fleet.holders(&was.key).filter_map(|seat| fleet.servers.get(seat));
+    if now.flatten().flatten().any(|now| has_it(now)) {
         return Ok(false);
     }
     let mut is_lost = true;
-    for (seat, before) in memory.iter().filter(|(_, known)| has_it(&known.last)) {
-        let now = match servers.get(seat) {
+    let known = fleet.holders(&was.key).filter_map(|seat| fleet.memory.get_key_value(seat));
+    for (seat, before) in known.filter(|(_, known)| has_it(&known.last)) {
+        let now = match fleet.servers.get(seat) {
             Some(Ok(Some(now))) => now,
             Some(Err(hidden)) => return Err(hidden.clone().behind(seat)),
             _ => continue,

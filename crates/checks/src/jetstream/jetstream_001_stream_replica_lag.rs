@@ -45,7 +45,7 @@ struct StreamReplicaLag;
 
 impl RowCheck for StreamReplicaLag {
     type Table = Stream;
-    type Past = Members;
+    type Past = Past;
     const TOLD_BY: &'static [&'static str] = &["HINT_005"];
     const COLUMNS: &'static [&'static Declared] = &[
         stream::LAST_SEQ.declared(),
@@ -59,16 +59,17 @@ impl RowCheck for StreamReplicaLag {
         jetstream::NOW.declared(),
     ];
 
-    fn judge(stream: &Seen<'_, Stream>, members: &mut Members, at: &Judging<'_>) -> Judged {
+    fn judge(stream: &Seen<'_, Stream>, past: &mut Past, at: &Judging<'_>) -> Judged {
         let leader = stream.row()?;
-        members.update(&stream.context().members, at.context.time);
+        past.members.update(&stream.context().members, at.context.time);
         let messages = match leader.get(stream::MESSAGES) {
             Err(_) if stream.attendance().is_pasted(stream.subject()) => ASSUMED_MESSAGES,
             messages => messages?,
         };
         let share = u128::from(messages) * u128::from(at.settings.count(&SHARE)) / 100;
         let share = u64::try_from(share).unwrap_or(u64::MAX);
-        let most = share.max(at.settings.count(&MIN_BEHIND)).max(in_flight(&leader)).max(1);
+        let most =
+            share.max(at.settings.count(&MIN_BEHIND)).max(past.in_flight(&leader, at)).max(1);
         let (mut late, mut hidden, mut peers) = (Vec::new(), None, 0);
         let mut highest = 0;
         for peer in leader.below::<StreamPeer>() {
@@ -79,7 +80,7 @@ impl RowCheck for StreamReplicaLag {
             };
             let row = stream.of_server(&server).transpose()?;
             let behind = if let Some(row) = row {
-                leader.get(stream::LAST_SEQ)?.saturating_sub(row.get(stream::LAST_SEQ)?)
+                messages_behind(&leader, &peer, &row)?
             } else {
                 // The leader counts entries. Nearly all hold a message, and some hold thousands.
                 hidden = hidden.or_else(|| Some(stream.attendance().hidden_by(&server)));
@@ -91,7 +92,9 @@ impl RowCheck for StreamReplicaLag {
                 lag
             };
             highest = highest.max(behind);
-            if behind >= most && !peer.get(StreamPeer::CURRENT)? {
+            let is_current =
+                peer.get(StreamPeer::CURRENT).or_else(|missing| row.map(|_| false).ok_or(missing));
+            if behind >= most && !is_current? {
                 late.push(late_by(behind, &peer, server, stream)?);
             }
         }
@@ -105,7 +108,7 @@ impl RowCheck for StreamReplicaLag {
             at.measure(stream.subject(), lag.limit("threshold", most));
         }
         let is_passing = Late::are_excused(&late, stream, at)
-            || late.iter().all(|one| members.is_new(&one.server, at));
+            || late.iter().all(|one| past.members.is_new(&one.server, at));
         match hidden {
             Some(hidden) if late.is_empty() => Err(hidden.suspecting(outdated(stream, at))),
             _ if late.is_empty() => Ok(Outcome::Ok),
@@ -116,6 +119,43 @@ impl RowCheck for StreamReplicaLag {
                     .map(|outcome| outcome.same_as("JETSTREAM_022"))
             }
         }
+    }
+}
+
+/// Without `current`, a difference may only be the time between two rows, so it counts as far as `lag` confirms it.
+fn messages_behind(
+    leader: &Row<'_, Stream>,
+    peer: &Row<'_, StreamPeer>,
+    replica: &Row<'_, Stream>,
+) -> Result<u64, Hidden> {
+    let behind = leader.get(stream::LAST_SEQ)?.saturating_sub(replica.get(stream::LAST_SEQ)?);
+    if behind == 0 || peer.get(StreamPeer::CURRENT).is_ok() {
+        return Ok(behind);
+    }
+    Ok(behind.min(peer.get(StreamPeer::LAG)?))
+}
+
+#[derive(Default, PartialEq)]
+struct Past {
+    members: Members,
+    /// The last sequence at the last look, if the row has no times of messages.
+    last: Option<(u64, Timestamp)>,
+}
+
+impl Past {
+    /// The messages of two seconds, by their times or else by the rate since the last look.
+    fn in_flight(&mut self, leader: &Row<'_, Stream>, at: &Judging<'_>) -> u64 {
+        let (Err(_), Ok(last)) = (leader.get(stream::LAST_TS), leader.get(stream::LAST_SEQ)) else {
+            return in_flight(leader);
+        };
+        self.last
+            .replace((last, at.context.time))
+            .and_then(|(before, then)| {
+                last.saturating_sub(before)
+                    .saturating_mul(2000)
+                    .checked_div(millis_between(then, at.context.time).unsigned_abs())
+            })
+            .unwrap_or(0)
     }
 }
 

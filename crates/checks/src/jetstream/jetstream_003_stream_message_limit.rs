@@ -3,10 +3,11 @@
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
+use super::limit::Past;
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::jetstream::limit::Limit;
-use crate::kit::{Judged, ON_STREAMS, Open, RowCheck, Seen, scan};
+use crate::kit::{Judged, ON_STREAMS, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Judging, Reading};
@@ -33,7 +34,7 @@ struct StreamMessageLimit;
 
 impl RowCheck for StreamMessageLimit {
     type Table = Stream;
-    type Past = Open;
+    type Past = Past;
     const COLUMNS: &'static [&'static Declared] = &[
         stream::MESSAGES.declared(),
         stream::MAX_MSGS.declared(),
@@ -43,11 +44,11 @@ impl RowCheck for StreamMessageLimit {
         stream::MIRROR.declared(),
     ];
 
-    fn judge(stream: &Seen<'_, Stream>, open: &mut Open, at: &Judging<'_>) -> Judged {
+    fn judge(stream: &Seen<'_, Stream>, past: &mut Past, at: &Judging<'_>) -> Judged {
         let (used, most) = (stream.get(stream::MESSAGES)?, stream.get(stream::MAX_MSGS)?);
         let is_full = u64::try_from(most).is_ok_and(|most| used >= most);
         let reading = |used| Reading::count("messages", used);
         let limit = Limit { used, most, is_full, unit: "messages", setting: "max_msgs", reading };
-        limit.judge(stream, &NEAR, open, at)
+        limit.judge(stream, &NEAR, past, at)
     }
 }

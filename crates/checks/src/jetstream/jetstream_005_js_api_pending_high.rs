@@ -48,7 +48,7 @@ impl RowCheck for ApiPendingHigh {
     ];
 
     fn judge(server: &Seen<'_, Server>, accounts: &mut AccountGrowth, at: &Judging<'_>) -> Judged {
-        if server.row()?.get(server::JETSTREAM).is_err() {
+        if !server.has_jetstream()? {
             return Ok(Outcome::NotApplicable);
         }
         // One reply may show a burst of milliseconds, two of them a queue.

@@ -3,10 +3,11 @@
 use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
+use super::limit::Past;
 use crate::check::Check;
 use crate::internal::Trouble;
 use crate::jetstream::limit::Limit;
-use crate::kit::{Judged, ON_STREAMS, Open, RowCheck, Seen, scan};
+use crate::kit::{Judged, ON_STREAMS, RowCheck, Seen, scan};
 use crate::report::Severity;
 use crate::settings::Threshold;
 use crate::verdict::{Judging, Reading};
@@ -33,7 +34,7 @@ struct StreamByteLimit;
 
 impl RowCheck for StreamByteLimit {
     type Table = Stream;
-    type Past = Open;
+    type Past = Past;
     const COLUMNS: &'static [&'static Declared] = &[
         stream::BYTES.declared(),
         stream::MAX_BYTES.declared(),
@@ -44,13 +45,13 @@ impl RowCheck for StreamByteLimit {
         stream::MIRROR.declared(),
     ];
 
-    fn judge(stream: &Seen<'_, Stream>, open: &mut Open, at: &Judging<'_>) -> Judged {
+    fn judge(stream: &Seen<'_, Stream>, past: &mut Past, at: &Judging<'_>) -> Judged {
         let (used, most) = (stream.get(stream::BYTES)?, stream.get(stream::MAX_BYTES)?);
         // A refused message never fills the last bytes, so less room than one message is full.
         let average = used / stream.get(stream::MESSAGES)?.max(1);
         let room = u64::try_from(most).unwrap_or(0).saturating_sub(used);
         let (is_full, reading) = (room < average, |used| Reading::bytes("stream size", used));
         let limit = Limit { used, most, is_full, unit: "bytes", setting: "max_bytes", reading };
-        limit.judge(stream, &NEAR, open, at)
+        limit.judge(stream, &NEAR, past, at)
     }
 }

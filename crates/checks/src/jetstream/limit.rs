@@ -3,11 +3,12 @@
 use nats_hindsight_model::assets::{StreamRole, effective};
 use nats_hindsight_model::rows::tables::{Stream, stream};
 
+use super::at_limit::{Behaviour, Look, Sequences};
 use crate::internal::Relation;
-use crate::kit::{Bad, Judged, Level, Open, Outcome, Seen, how_to_shrink};
+use crate::kit::{Bad, Hidden, Judged, Level, Open, Outcome, Seen, how_to_shrink};
 use crate::report::{Severity, Subject};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Suspicion, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Reason, Suspicion, Verb};
 
 /// How much of a limit a stream uses.
 pub(super) struct Limit {
@@ -23,16 +24,29 @@ pub(super) struct Limit {
     pub(super) reading: fn(u64) -> Reading,
 }
 
+/// What is remembered of a stream with a limit.
+#[derive(Default, PartialEq, Eq)]
+pub(super) struct Past {
+    open: Open,
+    sequences: Sequences,
+}
+
 impl Limit {
     /// Judges the limit. The columns `discard`, `retention`, `sealed` and `mirror` have to be declared.
     pub(super) fn judge(
         &self,
         stream: &Seen<'_, Stream>,
         near: &Threshold,
-        open: &mut Open,
+        past: &mut Past,
         at: &Judging<'_>,
     ) -> Judged {
-        self.by_policy(stream, near, open, at).or_else(|hidden| match self.most {
+        if self.most > 0
+            && stream.get(stream::DISCARD).is_err()
+            && !stream.attendance().is_pasted(stream.subject())
+        {
+            return self.by_sequences(stream, near, past, at);
+        }
+        self.by_policy(stream, near, &mut past.open, at).or_else(|hidden| match self.most {
             ..=0 => Ok(Outcome::NotApplicable),
             _ => Err(hidden.suspecting(self.is_full.then(|| self.at_limit()))),
         })
@@ -44,6 +58,42 @@ impl Limit {
         let proof = "the full output of `nats stream info` shows the retention and discard policies, which decide \
                      whether messages are rejected or lost";
         Suspicion::new(Verb::BE, what, proof)
+    }
+
+    fn by_sequences(
+        &self,
+        stream: &Seen<'_, Stream>,
+        near: &Threshold,
+        past: &mut Past,
+        at: &Judging<'_>,
+    ) -> Judged {
+        let (first, last) = (stream.get(stream::FIRST_SEQ)?, stream.get(stream::LAST_SEQ)?);
+        let level = Level::of(self.used, self.most).measured(
+            stream.subject(),
+            (self.reading, self.setting),
+            at,
+        );
+        let is_near = level.is_reached(at.settings.count(near), &mut past.open) == Some(true);
+        match past.sequences.look(Look {
+            first,
+            last,
+            is_full: self.is_full,
+            time: at.context.time,
+        }) {
+            Behaviour::Refuses => {
+                let drained = past.sequences.was_drained.then(|| Subject::clone(stream.subject()));
+                self.bad(&Effect::SeemsToRefuse, level).related(Relation::DrainedBy, drained).into()
+            }
+            Behaviour::NotShown if is_near => {
+                // A full stream that has lost its first messages is most likely a ring buffer.
+                let is_suspect = self.is_full
+                    && (first <= 1
+                        || (past.sequences.was_drained && stream.get(stream::CONSUMERS)? > 0));
+                Err(Hidden::from(Reason::FieldUnseen)
+                    .suspecting(is_suspect.then(|| self.at_limit())))
+            }
+            Behaviour::RollsOver | Behaviour::NotShown => Ok(Outcome::Ok),
+        }
     }
 
     fn by_policy(
@@ -86,7 +136,9 @@ impl Limit {
     fn bad(&self, effect: &Effect, level: Level) -> Bad {
         let Self { unit, is_full, setting, .. } = *self;
         let (kind, now, at_limit) = match effect {
-            Effect::Refuses(_) => ("refuses", "rejecting new messages", "rejects new messages"),
+            Effect::Refuses(_) | Effect::SeemsToRefuse => {
+                ("refuses", "rejecting new messages", "rejects new messages")
+            }
             Effect::Stops => ("stops", "no longer mirroring", "stops mirroring"),
             Effect::Drops => (
                 "drops",
@@ -119,6 +171,9 @@ impl Limit {
             );
         let claim = match effect {
             Effect::Refuses(role) => claim.then(format!("to make room: {}", how_to_shrink(*role))),
+            Effect::SeemsToRefuse => claim.concluded(
+                "the stream grew steadily up to its limit, and has stored nothing since",
+            ),
             Effect::Stops | Effect::Drops => claim,
         };
         let summary = format!(
@@ -131,6 +186,8 @@ impl Limit {
 /// What happens at the limit.
 enum Effect {
     Refuses(StreamRole),
+    /// Only its sequences show that it refuses.
+    SeemsToRefuse,
     Stops,
     Drops,
 }
@@ -141,7 +198,7 @@ impl Effect {
         const INFO: &str = "nats stream info {stream}";
         let raise = || Phrase::from(format!("raise {setting} of ")).subject();
         match self {
-            Self::Refuses(_) => (raise(), INFO),
+            Self::Refuses(_) | Self::SeemsToRefuse => (raise(), INFO),
             Self::Stops => (raise().text(", and recreate the mirror if it does not resume. That loses the messages that its origin no longer has"), INFO),
             Self::Drops => (
                 Phrase::from("find the consumer of ")

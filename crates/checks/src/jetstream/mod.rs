@@ -2,6 +2,7 @@
 
 mod api;
 pub(crate) mod api_accounts;
+mod at_limit;
 mod count;
 mod hint_005_stream_replica_offline;
 mod hint_009_stream_went_back;

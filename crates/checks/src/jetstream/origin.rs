@@ -54,7 +54,10 @@ impl Origin {
     /// All that a stream copies from. There are none if it copies nothing.
     pub(super) fn all(copy: &Seen<'_, Stream>, known: &mut Known) -> Result<Vec<Self>, Hidden> {
         let row = copy.row()?;
-        let name = row.get(stream::MIRROR)?;
+        // A stream with sources cannot be a mirror.
+        let name = row.get(stream::MIRROR).or_else(|missing| {
+            row.below::<Source>().next().map(|_| SmolStr::default()).ok_or(missing)
+        })?;
         if name.is_empty() {
             return sources(&row)?.iter().map(|source| Self::of_source(copy, source)).collect();
         }

@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use nats_hindsight_model::View;
-use nats_hindsight_model::census::Census;
+use nats_hindsight_model::census::{Census, ServerRequests};
 use nats_hindsight_model::epoch::Leave;
 use nats_hindsight_model::events::{Events, Listening};
 use nats_hindsight_model::rows::tables::{JetStream, MetaPeer, jetstream, stream};
 use nats_hindsight_model::version::generation;
+use nats_hindsight_snapshot::Endpoint;
+use nats_hindsight_snapshot::lines::Status;
 use smol_str::SmolStr;
 
 use super::hidden::Hidden;
@@ -28,10 +30,22 @@ pub(crate) static YOUNG: Threshold = Threshold::seconds(
 pub(crate) struct Attendance {
     /// The process of each server that answered.
     answered: BTreeMap<SmolStr, Process>,
+    /// The age of the youngest of them in milliseconds.
+    youngest_ms: Option<i64>,
     /// Servers that others list as peers.
     listed: BTreeSet<SmolStr>,
     /// Clusters in which a server told its peers, and all of those have names.
     told: BTreeSet<SmolStr>,
+    /// Servers that did not answer, and that their peers no longer count.
+    uncounted: BTreeSet<SmolStr>,
+    /// Whether no route lists were requested.
+    pub(super) has_only_counts: bool,
+    /// Known servers whose VARZ was skipped.
+    skipped: BTreeSet<SmolStr>,
+    /// Servers that name a meta leader.
+    with_meta_leader: BTreeSet<SmolStr>,
+    /// The size of the meta group, as its leader reports it.
+    pub(super) meta_size: Option<u64>,
     /// The members of the meta group, as its leader sees them.
     members: BTreeMap<SmolStr, Member>,
     /// Ids of processes that announced that they leave.
@@ -72,6 +86,7 @@ impl Attendance {
             let cluster = server.cluster.clone().unwrap_or_else(|| server.name.clone());
             all.clusters.insert(server.name.clone(), cluster);
         }
+        all.youngest_ms = all.answered.values().filter_map(|process| process.age_ms).min();
         let mut with_unnamed = BTreeSet::new();
         for (by, peers) in &census.routes {
             all.listed.extend(peers.iter().map(|peer| peer.name.clone()));
@@ -107,17 +122,37 @@ impl Attendance {
         all.has_several_clusters = all.clusters.values().min() != all.clusters.values().max();
         all.note_farewells(&census, &events);
         all.note_members(view, &census);
+        all.note_missing(view, &census);
         all
+    }
+
+    fn note_missing(&mut self, view: &View<'_>, census: &Census) {
+        self.has_only_counts = census.has_only_counts();
+        let uncounted = census.expected.servers.iter().filter(|it| census.is_uncounted(&it.id));
+        self.uncounted.extend(uncounted.map(|it| it.name.clone()));
+        let skipped = view
+            .captures()
+            .filter(|it| it.endpoint == Endpoint::VARZ && it.status == Status::Skipped);
+        let skipped = skipped.filter_map(|it| census.expected.server(it.target.as_deref()?));
+        // The collector also skips a server after it left another request unanswered.
+        let skipped = skipped
+            .filter(|it| census.requests_to(&it.id, None) == Some(&ServerRequests::default()));
+        self.skipped.extend(skipped.map(|it| it.name.clone()));
     }
 
     /// Servers in lame duck mode answer no request from the first moment. They announce it, and their
     /// peers go on listing them and stop counting them.
     fn note_farewells(&mut self, census: &Census, events: &Events) {
-        let peers = || census.routes.values().flatten();
+        let mut names = BTreeMap::new();
+        for peer in census.routes.values().flatten() {
+            if events.farewells.contains_key(&peer.id) {
+                names.entry(&peer.id).or_insert(&peer.name);
+            }
+        }
         for (id, farewell) in &events.farewells {
             self.farewells.insert(id.clone());
             let name = || census.expected.server(id).map(|server| &server.name);
-            let name = peers().find(|peer| peer.id == *id).map(|peer| &peer.name).or_else(name);
+            let name = names.get(id).copied().or_else(name);
             self.lame_ducks.extend(name.filter(|_| farewell.leave == Leave::LameDuck).cloned());
         }
         let ids: Vec<SmolStr> = census.servers.keys().cloned().collect();
@@ -133,7 +168,11 @@ impl Attendance {
             if row.get(jetstream::DISABLED).unwrap_or(false) {
                 self.without_jetstream.extend(name.cloned());
             }
+            if row.text(jetstream::META_LEADER).is_some_and(|leader| !leader.is_empty()) {
+                self.with_meta_leader.extend(name.cloned());
+            }
             if name.is_some() && row.get(jetstream::META_LEADER).ok().as_ref() == name {
+                self.meta_size = self.meta_size.max(row.get(jetstream::META_SIZE).ok());
                 let members = row.below::<MetaPeer>().filter_map(|row| Member::of(&row).ok());
                 self.members.extend(members.map(|member| (member.name.clone(), member)));
             }
@@ -153,6 +192,16 @@ impl Attendance {
     /// Whether a server answered anything.
     pub(crate) fn answered(&self, server: &str) -> bool {
         self.answered.contains_key(server)
+    }
+
+    /// Whether a known server was left out of this epoch, which says nothing of its state.
+    pub(crate) fn was_skipped(&self, server: &str) -> bool {
+        self.skipped.contains(server)
+    }
+
+    /// Whether a server has had the time and the meta leader to start all replicas that are assigned to it.
+    pub(super) fn has_all_replicas(&self, server: &str, at: &Judging<'_>) -> bool {
+        self.with_meta_leader.contains(server) && !self.is_young(server, at)
     }
 
     /// The id of the process that answered under a name.
@@ -183,7 +232,7 @@ impl Attendance {
         let is_unlisted = || {
             let cluster = cluster.or_else(|| self.cluster(server));
             let told = cluster.is_some_and(|cluster| self.told.contains(cluster));
-            told && !self.listed.contains(server)
+            (told && !self.listed.contains(server)) || self.uncounted.contains(server)
         };
         !self.answered(server) && (self.members.get(server).is_some_and(is_silent) || is_unlisted())
     }
@@ -227,7 +276,7 @@ impl Attendance {
 
     /// Whether any server started a moment ago. It may still recover what it keeps.
     pub(super) fn any_young(&self, at: &Judging<'_>) -> bool {
-        self.answered.keys().any(|server| self.is_young(server, at))
+        self.youngest_ms.is_some_and(|age| age < at.settings.millis(&YOUNG))
     }
 
     /// The seats of all known servers, whether they answered or not.

@@ -17,6 +17,7 @@ use smol_str::SmolStr;
 
 use super::attendance::Attendance;
 use super::entries::{Entity, Entries, Entry, Seen, ToldRow, cite};
+use super::followers::NamedLeaders;
 use super::group::Grouped;
 use super::hidden::Hidden;
 use super::identity::Identity;
@@ -130,6 +131,11 @@ impl<'a> Seen<'a, Consumer> {
             && self.row().is_ok_and(|row| row.above::<JetStream>().get(jetstream::CONFIG).is_ok())
     }
 
+    /// Whether its servers report its state without any of its configuration.
+    pub(crate) fn has_only_state(&self) -> bool {
+        !self.context().told.is_empty()
+    }
+
     /// Its stream.
     pub(crate) fn stream_subject(&self) -> Option<Subject> {
         self.subject().stream()
@@ -148,6 +154,8 @@ impl<'a> Seen<'a, Consumer> {
 pub(crate) struct OfStream {
     /// The row of the leader of its stream.
     stream: Result<ToldRow, Hidden>,
+    /// The rows of its servers. They are kept only if the number of replicas has to be concluded from them.
+    told: Vec<ToldRow>,
     /// All members that any of its servers names, in order.
     members: Vec<SmolStr>,
     /// How many replicas it should have.
@@ -179,6 +187,7 @@ impl Entity for Consumer {
             row: Err(Reason::ServerSilent.into()),
             context: OfStream {
                 stream: Err(Reason::ServerSilent.into()),
+                told: Vec::new(),
                 members: Vec::new(),
                 configured: 0,
                 group: None,
@@ -190,6 +199,7 @@ impl Entity for Consumer {
 
 impl Grouped for Consumer {
     type Peer = ConsumerPeer;
+    const LEADER: &'static Declared = consumer::LEADER.declared();
     const GROUP: &'static [&'static Declared] = &[
         consumer::GROUP.declared(),
         consumer::LEADER.declared(),
@@ -204,6 +214,14 @@ impl Grouped for Consumer {
         let row = seen.row()?;
         Ok((row.get(consumer::LEADER).unwrap_or_default(), row.get(consumer::LEADER_SINCE).ok()))
     }
+    fn named_leaders<'a>(seen: &Seen<'a, Self>) -> NamedLeaders<'a> {
+        let told = seen.context().told.iter();
+        told.filter_map(|told| {
+            Some((&told.server, told.read::<Self>().ok()?.text(consumer::LEADER)))
+        })
+        .collect()
+    }
+
     fn members(seen: &Seen<'_, Self>) -> Vec<SmolStr> {
         seen.context().members.clone()
     }
@@ -241,6 +259,11 @@ fn entry(
     attendance: &Attendance,
 ) -> Option<Entry<Consumer>> {
     let configured = rows.iter().map(|(_, _, row)| configured(row)).max().unwrap_or(1);
+    let unconfigured = rows.iter().filter(|(_, _, row)| {
+        row.get(consumer::REPLICAS).is_err() && !attendance.is_pasted(stream.subject())
+    });
+    let told: Vec<ToldRow> = unconfigured.map(|(_, told, _)| told.clone()).collect();
+    let configured = configured.max(told.len() as u64);
     let candidates = rows.iter().map(|(_, told, row)| {
         let leader = row.text(consumer::LEADER);
         // A server that has just restarted names itself until it has joined the group again.
@@ -267,7 +290,7 @@ fn entry(
     members.dedup();
     let row = speaker(&candidates, configured, attendance);
     let group = rows.iter().find_map(|(_, _, row)| row.text(consumer::GROUP)).cloned();
-    let context = OfStream { stream: stream.told().cloned(), members, configured, group };
+    let context = OfStream { stream: stream.told().cloned(), told, members, configured, group };
     Some(Entry { subject: Arc::new(subject(stream.subject(), rows.first()?.0)?), row, context })
 }
 

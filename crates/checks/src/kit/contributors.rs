@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use nats_hindsight_model::assets::effective;
 use nats_hindsight_model::rows::tables::connection::open;
 use nats_hindsight_model::rows::tables::{
     Account, Consumer, Server, Stream, consumer, server, stream,
@@ -119,7 +120,22 @@ impl Seen<'_, Server> {
     }
 
     fn stream_sizes(&self, storage: Storage) -> Vec<Contribution> {
-        self.per_stream(|row| if is_in(row, storage) { row.get(stream::BYTES).ok() } else { None })
+        let are_all_in = storage == Storage::File && self.has_only_files();
+        self.per_stream(|row| {
+            row.get(stream::BYTES).ok().filter(|_| are_all_in || is_in(row, storage))
+        })
+    }
+
+    /// Whether no stream shows its storage type, but their sizes add up to the file storage in use, within a tenth.
+    fn has_only_files(&self) -> bool {
+        let total = self.replicas().into_iter().flatten().try_fold(0_u64, |sum, (_, row)| {
+            let bytes =
+                row.get(stream::BYTES).ok().filter(|_| effective::storage(&row).is_err())?;
+            Some(sum.saturating_add(bytes))
+        });
+        total.is_some_and(|total| {
+            self.get(server::JS_STORAGE).is_ok_and(|used| total.abs_diff(used) <= used / 10)
+        })
     }
 
     /// A value of each replica on the server. Streams of the same name are told apart by their account.
@@ -196,7 +212,7 @@ impl<T: Entity> Seen<'_, T> {
 
 fn is_in(row: &Row<'_, Stream>, storage: Storage) -> bool {
     let name = if storage == Storage::File { "file" } else { "memory" };
-    row.text(stream::STORAGE).is_some_and(|own| own == name)
+    effective::storage(row).is_ok_and(|own| own == name)
 }
 
 /// The consumers of a stream by their filter subject, which tells the application when their names are generated. A

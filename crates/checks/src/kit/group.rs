@@ -10,6 +10,7 @@ use smol_str::SmolStr;
 
 use super::attendance::Attendance;
 use super::entries::{Entity, Seen};
+use super::followers::NamedLeaders;
 use super::hidden::Hidden;
 use super::member::{Member, SILENT_AFTER};
 use crate::verdict::{Fact, Judging, Reason};
@@ -20,10 +21,15 @@ pub(crate) trait Grouped: Entity {
     type Peer: Peer;
     /// The columns that tell of the group.
     const GROUP: &'static [&'static Declared];
+    /// The column that names the leader.
+    const LEADER: &'static Declared;
     /// What a member is called.
     const MEMBER: &'static str = "replica";
     /// Name of the leader, and since when it leads if that is told.
     fn leader(seen: &Seen<'_, Self>) -> Result<(SmolStr, Option<Timestamp>), Hidden>;
+    /// The leader that each of its servers names.
+    fn named_leaders<'a>(seen: &Seen<'a, Self>) -> NamedLeaders<'a>;
+
     /// The members that any server names.
     fn members(seen: &Seen<'_, Self>) -> Vec<SmolStr>;
     /// How many members the group should have.
@@ -151,4 +157,12 @@ pub(super) fn without_leader<'a>(
     }
     let by = named.into_iter().map(|name| attendance.seat(name)).collect();
     Hidden::behind_all(Reason::ServerSilent, by)
+}
+
+/// Whether the leader's row says of no peer whether it is current. A paste has no rows of other servers to go by.
+pub(super) fn lacks_peer_state<T: Grouped>(seen: &Seen<'_, T>) -> bool {
+    seen.row()
+        .is_ok_and(|row| row.below::<T::Peer>().all(|peer| peer.get(T::Peer::CURRENT).is_err()))
+        && !seen.attendance().is_pasted(seen.subject())
+        && !T::named_leaders(seen).is_empty()
 }

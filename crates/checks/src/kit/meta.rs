@@ -17,6 +17,7 @@ use smol_str::SmolStr;
 
 use super::attendance::Attendance;
 use super::entries::{Entity, Entry, Seen, ToldRow, cite};
+use super::followers::NamedLeaders;
 use super::group::Grouped;
 use super::hidden::Hidden;
 use super::stream::{Candidate, ON_STREAMS, speaker};
@@ -151,6 +152,13 @@ impl<'a> Seen<'a, JetStream> {
         leader.raft()?.get(group::LEADER_SINCE).ok()
     }
 
+    /// Whether the leader lists no peers, and some of them did not answer either.
+    pub(crate) fn has_unnamed_members(&self) -> bool {
+        let Membership { names, size, .. } = self.context();
+        (names.len() as u64) < *size
+            && self.row().is_ok_and(|row| row.below::<MetaPeer>().next().is_none())
+    }
+
     /// Names of the members that did not answer.
     pub(crate) fn silent_members(&self) -> impl Iterator<Item = &'a SmolStr> {
         let Membership { told, names, .. } = self.context();
@@ -190,6 +198,7 @@ impl Entity for JetStream {
 
 impl Grouped for JetStream {
     type Peer = MetaPeer;
+    const LEADER: &'static Declared = jetstream::META_LEADER.declared();
     const MEMBER: &'static str = "peer";
     const GROUP: &'static [&'static Declared] = &[
         jetstream::DISABLED.declared(),
@@ -212,6 +221,10 @@ impl Grouped for JetStream {
     fn leader(seen: &Seen<'_, Self>) -> Result<(SmolStr, Option<Timestamp>), Hidden> {
         Ok((seen.get(jetstream::META_LEADER)?, seen.leads_since()))
     }
+    fn named_leaders<'a>(seen: &Seen<'a, Self>) -> NamedLeaders<'a> {
+        seen.context().told.iter().map(|member| (member.name(), member.leader.as_ref())).collect()
+    }
+
     fn members(seen: &Seen<'_, Self>) -> Vec<SmolStr> {
         let Membership { told, names, .. } = seen.context();
         let groups = told.iter().filter_map(MetaMember::raft);

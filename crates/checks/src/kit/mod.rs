@@ -19,7 +19,7 @@
 //! | `ended` | closed connections, and why they ended |
 //! | `link`, `programs` | one connection of any kind; clients counted, grouped by program and cited |
 //! | `attendance`, `history`, `identity`, `hidden` | who answered now and before, who is who, and why a subject cannot be judged |
-//! | `level`, `counter`, `expiry`, `group`, `member`, `quorum`, `quorum_findings`, `monitor` | what many checks judge alike |
+//! | `level`, `counter`, `expiry`, `group`, `member`, `followers`, `quorum`, `quorum_findings`, `monitor` | what many checks judge alike |
 
 mod account;
 mod account_clients;
@@ -34,6 +34,7 @@ mod ended;
 mod entries;
 mod expiry;
 mod folds;
+mod followers;
 mod gateway;
 mod group;
 mod hidden;

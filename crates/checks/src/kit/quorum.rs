@@ -8,10 +8,11 @@ use smol_str::SmolStr;
 
 use super::attendance::Attendance;
 use super::entries::{Entries, Seen};
-use super::group::{Group, Grouped, Silent};
+use super::followers::Followers;
+use super::group::{Group, Grouped, Silent, lacks_peer_state};
 use super::hidden::Hidden;
 use super::member::Member;
-use super::quorum_findings::{REPORT, lost, silence, too_few_answer, why_leaderless};
+use super::quorum_findings::{Leaderless, REPORT, lost, silence, too_few_answer, why_leaderless};
 use super::{Bad, Judged, Outcome};
 use crate::report::{Severity, Subject};
 use crate::verdict::{
@@ -36,6 +37,8 @@ pub(crate) struct Lead {
     had_contact: bool,
     /// The size of the group then. A member that was added since had no contact.
     size: u64,
+    /// Only if the leader does not report the state of its peers.
+    followers: Option<Box<Followers>>,
 }
 
 impl Lead {
@@ -56,7 +59,18 @@ impl Lead {
         seen: &Seen<'_, T>,
         at: &Judging<'_>,
     ) -> Result<Group, Hidden> {
-        let leads_ms = self.leads_ms(T::leader(seen)?, at.context.time);
+        let leader = T::leader(seen)?;
+        if (self.followers.is_some() || T::configured(seen) > 1) && lacks_peer_state(seen) {
+            if leader.0.is_empty() {
+                return Err(Reason::Electing.into());
+            }
+            self.leads_ms(leader, at.context.time);
+            let followers =
+                self.followers.get_or_insert_with(|| Box::new(Followers::new(self.size == 1)));
+            return followers.group(seen, &self.leader, at);
+        }
+        self.followers = None;
+        let leads_ms = self.leads_ms(leader, at.context.time);
         let group = Group::of::<T, T::Peer>(seen, leads_ms, self.had_contact, at)?;
         self.had_contact = group.has_contact;
         self.size = group.size;
@@ -67,7 +81,7 @@ impl Lead {
     fn without_leader(
         &mut self,
         hidden: Hidden,
-        (step, summary): (Phrase, String),
+        Leaderless { step, summary, because }: Leaderless,
         at: &Judging<'_>,
     ) -> Result<Bad, Hidden> {
         if hidden.reason != Reason::Electing {
@@ -80,7 +94,7 @@ impl Lead {
         let claim = Claim::new(Verb::HAVE, "no leader", step)
             .run(Command::new(REPORT))
             .afterwards("to find the cause, read the Raft messages in the server logs")
-            .concluded("enough peers were online, and none became leader within 20 s");
+            .concluded(because);
         Ok(Bad::new(Severity::Critical, claim, summary).kind("leaderless"))
     }
 }
@@ -163,9 +177,15 @@ fn leaderless<T: Grouped>(seen: &Seen<'_, T>) -> Suspicion {
 /// caused it.
 pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judging<'_>) -> Judged {
     let named = T::members(seen).into_iter().map(|name| seen.name_of(&name));
-    let hidden = match lead.group(seen, at) {
+    let group = lead.group(seen, at);
+    if let Some(followers) = &lead.followers {
+        lead.members = followers.names().cloned().collect();
+    }
+    let hidden = match group {
         Ok(group) => {
-            lead.members = named.collect();
+            if lead.followers.is_none() {
+                lead.members = named.collect();
+            }
             measure::<T>(seen.subject(), (group.heard, group.needed), at);
             if group.heard >= group.needed {
                 return Ok(Outcome::Ok);
@@ -178,19 +198,39 @@ pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judgi
             return bad.facts(group.facts).into();
         }
         Err(_) if most_are_current(seen) => return Ok(Outcome::Ok),
+        Err(_) if lead.followers.as_ref().is_some_and(|it| it.agree(seen, at)) => {
+            lead.leaderless = None;
+            return Ok(Outcome::Ok);
+        }
         Err(hidden) => hidden,
     };
     // Without a leader, servers may name nobody but themselves.
     lead.members.extend(named);
     lead.members.sort();
     lead.members.dedup();
+    by_attendance(seen, lead, hidden, at)
+}
+
+/// Judges the quorum by the servers that are left, where no leader's report decides.
+fn by_attendance<T: Grouped>(
+    seen: &Seen<'_, T>,
+    lead: &mut Lead,
+    hidden: Hidden,
+    at: &Judging<'_>,
+) -> Judged {
     let known = lead.members.len() as u64;
     let (told, needed) = T::told(seen);
-    let size = told.unwrap_or_else(|| T::configured(seen)).max(known);
+    let followed = lead.followers.as_ref().map(|followers| followers.size(seen));
+    let size = told.or(followed).unwrap_or_else(|| T::configured(seen)).max(known);
     let gone = gone((seen.subject(), lead), seen.attendance(), at);
     let needed = needed.unwrap_or(size / 2 + 1);
     // Those that nobody has ever seen may be out of sight of this recording.
-    if size.saturating_sub(gone.len() as u64) < needed {
+    let is_lost = size.saturating_sub(gone.len() as u64) < needed;
+    // The time for an election starts when enough members are back.
+    if followed.is_some() && (is_lost || hidden.reason != Reason::Electing) {
+        lead.leaderless = None;
+    }
+    if is_lost {
         let counts = (known - gone.len() as u64, size, needed);
         measure::<T>(seen.subject(), (counts.0, needed), at);
         return lost::<T>(&gone, counts, seen.attendance(), at).into();
@@ -201,7 +241,19 @@ pub(crate) fn quorum<T: Grouped>(seen: &Seen<'_, T>, lead: &mut Lead, at: &Judgi
         return too_few_answer(answered, size, needed).facts(T::size_facts(seen)).into();
     }
     let hidden = hidden.suspecting(is_electing.then(|| leaderless(seen)));
-    let bad = lead.without_leader(hidden, why_leaderless(is_new, size, &gone, unseen), at)?;
+    let reporting: Vec<&SmolStr> = T::named_leaders(seen).into_keys().collect();
+    let is_minority = (1..needed).contains(&(reporting.len() as u64));
+    let why = if is_minority && !is_new && (followed.is_some() || seen.attendance().has_only_counts)
+    {
+        // The others may have a leader that a starting server has not met yet.
+        if reporting.iter().all(|name| seen.attendance().is_young(name, at)) {
+            return Err(hidden);
+        }
+        Leaderless::of_minority(&reporting)
+    } else {
+        why_leaderless(is_new, size, &gone, unseen)
+    };
+    let bad = lead.without_leader(hidden, why, at)?;
     bad.detail("never_seen", unseen).into()
 }
 
@@ -215,7 +267,7 @@ pub(crate) fn lost_quorum<T: Grouped>(
     let gone = gone((subject, lead), attendance, at);
     let (size, members) = (lead.members.len() as u64, &lead.members);
     let (alive, needed) = (size.saturating_sub(gone.len() as u64), size / 2 + 1);
-    if alive < needed && size > 0 {
+    if alive < needed && size > 0 && lead.followers.as_ref().is_none_or(|it| it.is_whole) {
         measure::<T>(&Arc::new(subject.clone()), (alive, needed), at);
         return lost::<T>(&gone, (alive, size, needed), attendance, at).into();
     }

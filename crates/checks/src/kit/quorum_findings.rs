@@ -7,7 +7,7 @@ use smol_str::SmolStr;
 use super::Bad;
 use super::attendance::Attendance;
 use super::entries::Seen;
-use super::group::{Group, Grouped, Silent};
+use super::group::{Group, Grouped, Silent, lacks_peer_state};
 use crate::internal::Relation;
 use crate::report::{Severity, Subject, rfc3339};
 use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
@@ -22,14 +22,34 @@ pub(super) const REPORT: &str = "nats server report jetstream";
 
 const LOSE: Verb = Verb::state("has lost", "have lost", "lost");
 
-/// Why a group has no leader although enough members are left: what to do first, and a summary. `unseen`
-/// members count that nobody has ever seen.
-pub(super) fn why_leaderless(
-    is_new: bool,
-    size: u64,
-    gone: &[Silent],
-    unseen: u64,
-) -> (Phrase, String) {
+/// What a finding says of a group that has no leader, and is not known to have lost its quorum.
+pub(super) struct Leaderless {
+    pub(super) step: Phrase,
+    pub(super) summary: String,
+    pub(super) because: &'static str,
+}
+
+impl Leaderless {
+    fn new(step: Phrase, summary: String) -> Self {
+        Self {
+            step,
+            summary,
+            because: "enough peers were online, and none became leader within 20 s",
+        }
+    }
+
+    /// Too few servers report the group to elect a leader, and nothing is known of the others.
+    pub(super) fn of_minority(reporting: &[&SmolStr]) -> Self {
+        Self {
+step: Phrase::from("check that the peers of ").names(reporting).text(" are running and reachable"),
+summary: "the servers that report it have no leader, and the state of its other peers is unknown".to_owned(),
+because: "no server that reports it named a leader for 20 s",
+}
+    }
+}
+
+/// Why a group has no leader although enough members are left. `unseen` members count that nobody has ever seen.
+pub(super) fn why_leaderless(is_new: bool, size: u64, gone: &[Silent], unseen: u64) -> Leaderless {
     let names: Vec<&str> = gone.iter().map(|silent| silent.name.as_str()).collect();
     // A server with an empty log leads only if all vote for it (`runAsCandidate` in `raft.go`).
     if is_new && (unseen > 0 || !names.is_empty()) {
@@ -37,7 +57,7 @@ pub(super) fn why_leaderless(
             0 => Phrase::from("start every server that the configured routes and gateways name"),
             _ => Phrase::from("start ").names(&names),
         };
-        return (
+        return Leaderless::new(
             step,
             format!(
                 "no leader was ever elected: the first election needs the votes of all {size} peers"
@@ -47,10 +67,10 @@ pub(super) fn why_leaderless(
     if unseen > 0 {
         let summary =
             format!("there is no leader, and {unseen} of its {size} peers have never been seen");
-        return (FIND_UNSEEN.into(), summary);
+        return Leaderless::new(FIND_UNSEEN.into(), summary);
     }
     let step = "check the routes between the peers, and search their logs for election errors";
-    (step.into(), "its peers are online, but none of them is the leader".to_owned())
+    Leaderless::new(step.into(), "its peers are online, but none of them is the leader".to_owned())
 }
 
 /// The finding that the leader does not hear some members.
@@ -65,7 +85,10 @@ pub(crate) fn silence<T: Grouped>(group: Group, seen: &Seen<'_, T>, at: &Judging
         _ => format!("{} more failures lose quorum", spare + 1),
     };
     let summary = format!("{} of {} {}s are online; {margin}", group.heard, group.size, T::MEMBER);
-    let claim = offline(&group.silent, seen);
+    let mut claim = offline(&group.silent, seen);
+    if lacks_peer_state(seen) {
+        claim = claim.concluded("servers that were members are down, or no longer name the leader");
+    }
     Bad::new(severity, explained(claim, seen, &names), summary)
         .columns(Vec::new())
         .noting(|it| it.silent_peers = names)

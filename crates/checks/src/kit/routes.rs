@@ -1,8 +1,8 @@
 //! Clusters, by the routes between their servers.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
@@ -50,6 +50,23 @@ pub(crate) type Pair = [SmolStr; 2];
 struct RouteLists {
     census: Arc<TrackedCensus>,
     lists: Vec<(SmolStr, ToldRow)>,
+    /// For the id of a server, the positions of its own list and of those with a route to it.
+    by_end: BTreeMap<SmolStr, BTreeSet<usize>>,
+    /// Whether all routes have an RTT, once a check has asked.
+    has_rtts: OnceLock<Result<(), Hidden>>,
+}
+
+impl RouteLists {
+    fn new(census: Arc<TrackedCensus>, lists: Vec<(SmolStr, ToldRow)>) -> Self {
+        let mut by_end: BTreeMap<SmolStr, BTreeSet<usize>> = BTreeMap::new();
+        for (at, list) in lists.iter().enumerate() {
+            let remotes = routes(list).filter_map(|(_, link)| link.get(route::REMOTE_ID).ok());
+            for end in remotes.chain([list.0.clone()]) {
+                by_end.entry(end).or_default().insert(at);
+            }
+        }
+        Self { census, lists, by_end, has_rtts: OnceLock::new() }
+    }
 }
 
 /// The routes of one cluster.
@@ -73,9 +90,9 @@ impl<'a> Mesh<'a> {
         // A server that does not tell its cluster is one by itself, so a route may join two. Then it counts for the
         // server with the lower id.
         let is_own = |pair: &Pair| {
-            self.cluster.answered.contains(&pair[0]) && pair.iter().all(|id| self.lists_routes(id))
+            self.cluster.seats.contains_key(&pair[0]) && pair.iter().all(|id| self.lists_routes(id))
         };
-        let all = || self.all.lists.iter().flat_map(routes);
+        let all = || self.near_lists().flat_map(routes);
         let found = all().filter(|(_, link)| stands_out(link)).filter_map(pair);
         let found = found.filter(|(pair, _)| is_own(pair));
         let mut pairs: BTreeMap<Pair, Vec<_>> = found.map(|(pair, _)| (pair, Vec::new())).collect();
@@ -89,9 +106,8 @@ impl<'a> Mesh<'a> {
 
     /// The routes of this cluster that only one end lists, by pair.
     pub(crate) fn one_sided(&self) -> BTreeMap<Pair, Vec<Link<'a, Route>>> {
-        let own = self.all.lists.iter().filter(|(id, _)| self.cluster.answered.contains(id));
         let mut pairs: BTreeMap<Pair, Vec<_>> = BTreeMap::new();
-        for (pair, link) in own.flat_map(routes).filter_map(pair) {
+        for (pair, link) in self.own_lists().flat_map(routes).filter_map(pair) {
             if !pair.iter().all(|id| self.lists_routes(id)) {
                 pairs.entry(pair).or_default().push(link);
             }
@@ -101,8 +117,20 @@ impl<'a> Mesh<'a> {
 
     /// The routes that the servers of this cluster list.
     pub(crate) fn own_routes(&self) -> impl Iterator<Item = Link<'a, Route>> + use<'a> {
-        let (answered, lists) = (&self.cluster.answered, self.all.lists.iter());
-        lists.filter(move |(id, _)| answered.contains(id)).flat_map(routes).map(|(_, link)| link)
+        self.own_lists().flat_map(routes).map(|(_, link)| link)
+    }
+
+    fn own_lists(&self) -> impl Iterator<Item = &'a (SmolStr, ToldRow)> + use<'a> {
+        let seats = &self.cluster.seats;
+        self.near_lists().filter(move |(id, _)| seats.contains_key(id))
+    }
+
+    /// The lists that have a route from or to a server of this cluster.
+    fn near_lists(&self) -> impl Iterator<Item = &'a (SmolStr, ToldRow)> + use<'a> {
+        let all = self.all;
+        let places = self.cluster.answered.iter().filter_map(|id| all.by_end.get(id));
+        let places: BTreeSet<usize> = places.flatten().copied().collect();
+        places.into_iter().map(move |at| &all.lists[at])
     }
 
     /// The cluster, to measure a number of it.
@@ -110,9 +138,15 @@ impl<'a> Mesh<'a> {
         Arc::new(subjects::cluster(self.cluster))
     }
 
-    /// The routes of this cluster and of all others.
-    pub(crate) fn routes_of_system(&self) -> impl Iterator<Item = Link<'a, Route>> + use<'a> {
-        self.all.lists.iter().flat_map(routes).map(|(_, link)| link)
+    /// Fails if a route of this or any other cluster lacks `route::RTT`, which the check has to declare.
+    pub(crate) fn all_have_rtt(&self) -> Result<(), Hidden> {
+        let read_all = || {
+            for (_, link) in self.all.lists.iter().flat_map(routes) {
+                link.get(route::RTT)?;
+            }
+            Ok(())
+        };
+        self.all.has_rtts.get_or_init(read_all).clone()
     }
 
     /// The name of a server, by its id.
@@ -169,7 +203,7 @@ impl<C: RouteCheck> Follow for Meshes<C> {
             let rows =
                 view.rows::<Routing>().filter(|(.., row)| row.below::<Route>().next().is_some());
             let lists = rows.map(|(id, bare, row)| (id.into(), told(&census, id, bare, &row)));
-            RouteLists { lists: lists.collect(), census }
+            RouteLists::new(Arc::clone(&census), lists.collect())
         })
     }
 

@@ -1,5 +1,6 @@
 //! The JetStream storage limits of a server: how to raise one, and whether its streams can reach it.
 
+use nats_hindsight_model::assets::effective;
 use nats_hindsight_model::rows::tables::{Server, server, stream};
 use nats_hindsight_model::version::generation;
 use nats_hindsight_snapshot::Endpoint;
@@ -74,7 +75,7 @@ impl Seen<'_, Server> {
         };
         let mut bound = 0_i128;
         for (_, row) in self.replicas()? {
-            if row.get(stream::STORAGE)? != name {
+            if effective::storage(&row)? != name {
                 continue;
             }
             let max_bytes @ 1.. = row.get(stream::MAX_BYTES)? else { return Ok(false) };

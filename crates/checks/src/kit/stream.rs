@@ -17,6 +17,7 @@ use smol_str::SmolStr;
 
 use super::attendance::Attendance;
 use super::entries::{Entity, Entry, Seen, ToldRow, cite};
+use super::followers::NamedLeaders;
 use super::group::{Grouped, without_leader};
 use super::hidden::Hidden;
 use super::identity::Identity;
@@ -90,7 +91,11 @@ impl<'a> Seen<'a, Stream> {
         let members = &self.context().members;
         let rows = self.described().filter_map(|told| Some((&told.server, told.read().ok()?)));
         let missing = members.iter().find(|name| self.told_by(name).is_none());
-        (rows.collect(), missing.map(|name| self.attendance().hidden_by(name)))
+        let rows: Vec<_> = rows.collect();
+        let missing = missing.map(|name| self.attendance().hidden_by(name));
+        let is_short = (rows.len() as u64) < self.context().configured;
+        let unshown = rows.iter().filter(|_| is_short).find_map(|(_, row)| member_count(row).err());
+        (rows, missing.or(unshown))
     }
 
     /// The stream of this name in the same account, and in the same domain or another one.
@@ -242,6 +247,7 @@ pub(super) fn unlisted(view: &View<'_>) -> BTreeMap<SmolStr, Reason> {
 
 impl Grouped for Stream {
     type Peer = StreamPeer;
+    const LEADER: &'static Declared = stream::LEADER.declared();
     const GROUP: &'static [&'static Declared] = &[
         stream::GROUP.declared(),
         stream::LEADER.declared(),
@@ -258,6 +264,12 @@ impl Grouped for Stream {
         // A server without a cluster names no leader.
         Ok((row.get(stream::LEADER).unwrap_or_default(), row.get(stream::LEADER_SINCE).ok()))
     }
+    fn named_leaders<'a>(seen: &Seen<'a, Self>) -> NamedLeaders<'a> {
+        seen.described()
+            .filter_map(|told| Some((&told.server, told.read::<Self>().ok()?.text(stream::LEADER))))
+            .collect()
+    }
+
     fn members(seen: &Seen<'_, Self>) -> Vec<SmolStr> {
         seen.context().members.clone()
     }
@@ -345,8 +357,13 @@ pub(crate) fn member_count(leader: &Row<'_, Stream>) -> Result<u64, Hidden> {
 /// How many members a row shows: those that it lists, and its own server unless that is among them.
 pub(super) fn listed_members<T: Table, P: Peer>(row: &Row<'_, T>, leader: Option<&SmolStr>) -> u64 {
     let listed = row.below::<P>().count() as u64;
-    // Without a leader, the JetStream API lists all members.
-    if leader.is_some_and(|name| !name.is_empty()) { listed + 1 } else { listed.max(1) }
+    // Without a leader, the JetStream API lists all members. Entries without a name only stand for other servers.
+    let is_padded = || row.below::<P>().any(|peer| peer.text(P::NAME).is_none());
+    if leader.is_some_and(|name| !name.is_empty()) || is_padded() {
+        listed + 1
+    } else {
+        listed.max(1)
+    }
 }
 
 /// The row whose numbers count: that of the leader. Followers repeat old numbers, so nobody speaks

@@ -106,7 +106,9 @@ impl Follow for RenamedPeers {
             }
             // A peer that was removed has had its last verdict.
             if looked.is_ok() {
-                known.seats.retain(|name, _| seen.context().names.contains(name));
+                known.seats.retain(|name, _| {
+                    seen.context().names.contains(name) || seen.has_unnamed_members()
+                });
             }
         }
         for (seat, judged) in verdicts {
@@ -131,7 +133,8 @@ impl Known {
         self.facts =
             group.facts.into_iter().map(|fact| fact.recorded_in(at.context.epoch)).collect();
         let names = &seen.context().names;
-        if names.iter().all(|name| seen.attendance().answered(name)) {
+        if !seen.has_unnamed_members() && names.iter().all(|name| seen.attendance().answered(name))
+        {
             self.whole.clone_from(names);
         }
         Ok(())

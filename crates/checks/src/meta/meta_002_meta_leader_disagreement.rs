@@ -59,6 +59,10 @@ impl RowCheck for MetaLeaderDisagreement {
         if count(firm.iter().map(|(_, leader)| *leader)) < 2 {
             return Err(Reason::Electing.into());
         }
+        // Servers of different domains rightly have different leaders.
+        for (member, _) in &firm {
+            member.row()?.get(jetstream::DOMAIN)?;
+        }
         disagreement(seen, &firm).into()
     }
 }
@@ -72,6 +76,7 @@ fn silent(seen: &Seen<'_, JetStream>, at: &Judging<'_>) -> Judged {
     let attendance = seen.attendance();
     match seen.silent_members().find(|name| !attendance.is_gone(name, None, at)) {
         Some(name) => Err(attendance.hidden_by(name)),
+        None if seen.has_unnamed_members() => Err(Reason::ServerSilent.into()),
         None => Ok(Outcome::Ok),
     }
 }
@@ -119,7 +124,7 @@ fn have_common_members(seen: &Seen<'_, JetStream>, leaders: &[&str]) -> bool {
     let mut known = BTreeSet::new();
     let mut groups = 0;
     for member in told {
-        groups += 1;
+        groups += usize::from(member.size < 2 || member.members().count() > 1);
         if !member.members().all(|name| known.insert(name)) {
             return true;
         }

@@ -95,7 +95,9 @@ impl RowCheck for MetaLeaderFlapping {
         let process = |name: &SmolStr| seen.attendance().process(name).cloned();
         // A leader whose process ended, restarted or went silent had to be replaced.
         let runs = process(&past.leader);
-        let still_runs = past.process.is_some() && runs == past.process;
+        // In lame duck mode it has left the group, but its monitoring port still answers.
+        let has_left = seen.has_unnamed_members() && !seen.context().names.contains(&past.leader);
+        let still_runs = past.process.is_some() && runs == past.process && !has_left;
         let since = seen.leads_since();
         // It may have led, lost the lead and got it again between two epochs.
         let is_again = since.zip(past.since).is_some_and(|(since, before)| since > before);

@@ -1,7 +1,7 @@
 //! `META_004`: snapshots of the meta group are slow.
 
-use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{JetStream, jetstream};
+use nats_hindsight_model::rows::{Cell, Declared};
 
 use crate::check::Check;
 use crate::internal::Trouble;
@@ -43,9 +43,12 @@ impl RowCheck for MetaSnapshotSlow {
 
     fn judge(seen: &Seen<'_, JetStream>, (): &mut (), at: &Judging<'_>) -> Judged {
         let row = seen.row()?;
-        if row.get(jetstream::META_SNAPSHOT).is_err() {
+        let column = jetstream::META_SNAPSHOT.declared();
+        let is_old = seen.version().is_some() && seen.predates(column);
+        if *row.cell(column) == Cell::Absent || (is_old && *row.cell(column) != Cell::Block) {
             return Ok(Outcome::NotApplicable);
         }
+        row.get(jetstream::META_SNAPSHOT)?;
         let took_ns = row.get(jetstream::META_SNAPSHOT_TOOK)?;
         let slow_ns = at.settings.count(&SLOW).saturating_mul(1_000_000);
         let reading = Reading::nanoseconds("meta snapshot duration", took_ns);

@@ -11,7 +11,7 @@ use crate::internal::Trouble;
 use crate::kit::{Bad, Judged, ON_META_GROUPS, Outcome, RowCheck, Seen, scan};
 use crate::report::{Breakdown, Sentence, Severity, Unit};
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Command, Judging, Reading, Verb};
+use crate::verdict::{Claim, Command, Judging, Reading, Reason, Verb};
 use crate::words::number;
 
 pub(super) static CHECK: Check = Check {
@@ -52,10 +52,13 @@ impl RowCheck for MetaStateGrowth {
             let row = member.row()?;
             streams = streams.saturating_add(row.get(jetstream::STREAMS)?);
             consumers = consumers.saturating_add(row.get(jetstream::CONSUMERS)?);
-            took_ms = took_ms.max(row.get(jetstream::META_SNAPSHOT_TOOK)? / 1_000_000);
+            // The duration only raises the severity.
+            took_ms = took_ms.max(row.get(jetstream::META_SNAPSHOT_TOOK).unwrap_or(0) / 1_000_000);
         }
         let all = streams.saturating_add(consumers);
         let silent = seen.silent_members().next().map(|name| seen.attendance().hidden_by(name));
+        let silent =
+            silent.or_else(|| seen.has_unnamed_members().then(|| Reason::ServerSilent.into()));
         let first = if silent.is_none() { *past.get_or_insert(all) } else { past.unwrap_or(all) };
         let most = at.settings.count(&ASSETS);
         if silent.is_none() || all >= most {

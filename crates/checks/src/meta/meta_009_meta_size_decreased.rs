@@ -54,8 +54,11 @@ impl RowCheck for MetaSizeDecreased {
         if size >= before.size {
             return Ok(Outcome::Ok);
         }
-        let gone: Vec<SmolStr> =
-            before.names.into_iter().filter(|name| !membership.names.contains(name)).collect();
+        let gone: Vec<SmolStr> = before
+            .names
+            .into_iter()
+            .filter(|name| !membership.names.contains(name) && !seen.has_unnamed_members())
+            .collect();
         let weak = size % 2 == 0 || size < 3;
         let severity = if weak { Severity::Warning } else { Severity::Info };
         let (step, removed) = match gone.len() {

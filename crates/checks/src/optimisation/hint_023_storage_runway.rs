@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use nats_hindsight_model::assets::StreamRole;
+use nats_hindsight_model::assets::{StreamRole, effective};
 use nats_hindsight_model::rows::tables::{JetStream, Server, Stream, jetstream, server, stream};
 use nats_hindsight_model::rows::{Declared, Row};
 
@@ -63,7 +63,7 @@ impl RowCheck for StorageRunway {
         }
         let mut growing = Vec::new();
         for (_, row) in seen.replicas()? {
-            if row.get(stream::MAX_BYTES)? <= 0 && row.get(stream::STORAGE)? == "file" {
+            if row.get(stream::MAX_BYTES)? <= 0 && effective::storage(&row)? == "file" {
                 growing.push(row);
             }
         }
@@ -112,7 +112,7 @@ impl RowCheck for StorageRunway {
             bytes(limit),
             no_less_than(left_ms)
         );
-        let claim = claim(&names, growing.first().map(StreamRole::of)).detail(detail);
+        let claim = claim(&names, &growing).detail(detail);
         let severity = if left_ms < horizon / 10 { Severity::Critical } else { Severity::Warning };
         Bad::of(severity, claim)
             .since(rise.since)
@@ -137,21 +137,27 @@ fn final_size(row: &Row<'_, Stream>) -> Option<u64> {
         (most > 0).then(|| u64::try_from(bytes).unwrap_or(u64::MAX))
     };
     let max_msgs = u64::try_from(row.get(stream::MAX_MSGS).ok()?).unwrap_or(0);
-    let now = row.above::<JetStream>().get(jetstream::NOW).ok()?;
-    let age_ms = millis_between(row.get(stream::FIRST_TS).ok()?, now).unsigned_abs();
+
     let by_count = scaled(row.get(stream::MESSAGES).ok()?, max_msgs);
-    let by_age = scaled(age_ms, row.get(stream::MAX_AGE).ok()? / 1_000_000);
-    by_count.into_iter().chain(by_age).min()
+    let by_age = || {
+        let now = row.above::<JetStream>().get(jetstream::NOW).ok()?;
+        let age_ms = millis_between(row.get(stream::FIRST_TS).ok()?, now).unsigned_abs();
+        scaled(age_ms, row.get(stream::MAX_AGE).ok()? / 1_000_000)
+    };
+    by_count.into_iter().chain(by_age()).min()
 }
 
-/// `names` are the largest streams, and `role` is that of the first.
-fn claim(names: &[&str], role: Option<StreamRole>) -> Claim {
+/// `names` are the largest streams, and `growing` begins with their rows.
+fn claim(names: &[&str], growing: &[Row<'_, Stream>]) -> Claim {
     let step =
         Phrase::from("add storage to ").subject().text(", or limit the growth of ").names(names);
     let claim = Claim::new(Verb::BE, "running out of JetStream storage", step)
         .run(Command::new("nats server report jetstream"))
         .concluded("the streams have kept growing, and are assumed to go on at that rate up to their limits");
-    match names.first().zip(role) {
+    if growing.iter().any(|row| row.get(stream::MAX_AGE).is_err()) {
+        return claim.in_part("the streams have kept growing, but the input does not show whether max_age will stop that");
+    }
+    match names.first().zip(growing.first().map(StreamRole::of)) {
         Some((name, role)) => {
             claim.then(Phrase::from("to shrink ").name(name).text(": ").text(how_to_shrink(role)))
         }

@@ -9,10 +9,12 @@ use smol_str::SmolStr;
 use super::balance::{Members, SETTLE_AFTER, is_hot};
 use crate::check::Check;
 use crate::internal::{Role, Trouble};
-use crate::kit::{Hidden, Judged, ON_SERVER_STREAMS, Open, Outcome, RowCheck, Seen, scan};
+use crate::kit::{
+    Hidden, Judged, ON_SERVER_STREAMS, Open, Outcome, RowCheck, Seen, member_count, scan,
+};
 use crate::report::Severity;
 use crate::settings::Threshold;
-use crate::verdict::{Claim, Command, Judging, Phrase, Verb};
+use crate::verdict::{Claim, Command, Judging, Phrase, Reason, Verb};
 use crate::words::number;
 
 pub(super) static CHECK: Check = Check {
@@ -81,12 +83,17 @@ fn leaders(one: &Seen<'_, Server>) -> Result<(u64, u64), Hidden> {
         if peers > 0 {
             led += u64::from(leader == Some(one.name()));
             parts += WHOLE / (peers as u64 + 1);
+        } else if leader.is_some_and(|name| !name.is_empty() && name != one.name()) {
+            // A follower that lists no peers does not show the size of its group.
+            return Err(Reason::FieldUnseen);
         }
+        Ok(())
     };
     for (_, row) in one.replicas()? {
-        add(row.below::<StreamPeer>().count(), row.text(stream::LEADER));
+        member_count(&row)?;
+        add(row.below::<StreamPeer>().count(), row.text(stream::LEADER))?;
         for row in row.below::<Consumer>() {
-            add(row.below::<ConsumerPeer>().count(), row.text(consumer::LEADER));
+            add(row.below::<ConsumerPeer>().count(), row.text(consumer::LEADER))?;
         }
     }
     Ok((led, parts / WHOLE))

@@ -79,6 +79,7 @@ fn is_spare(seen: &Seen<'_, Server>) -> Result<bool, Hidden> {
     if !seen.has_jetstream()? || with_jetstream < 3 {
         return Ok(others >= 3 && !seen.has_jetstream()?);
     }
-    let replicas = seen.replicas()?.filter_map(|(_, row)| row.get(stream::REPLICAS).ok()).max();
+    let replicas = seen.replicas()?.map(|(_, row)| row.get(stream::REPLICAS));
+    let replicas = replicas.collect::<Result<Vec<_>, _>>()?.into_iter().max();
     Ok(replicas.is_none_or(|replicas| with_jetstream > 3 && replicas <= with_jetstream))
 }

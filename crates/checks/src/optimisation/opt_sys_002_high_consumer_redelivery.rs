@@ -1,11 +1,13 @@
 //! `OPT_SYS_002`: a consumer redelivers many of its messages.
 
-use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::{Consumer, consumer};
+use nats_hindsight_model::rows::{Declared, Row};
 
 use crate::check::Check;
 use crate::internal::{Role, Trouble};
-use crate::kit::{Always, Bad, Judged, ON_CONSUMERS, Open, Outcome, RowCheck, Seen, Share, scan};
+use crate::kit::{
+    Always, Bad, Hidden, Judged, ON_CONSUMERS, Open, Outcome, RowCheck, Seen, Share, scan,
+};
 use crate::report::{Severity, Unit};
 use crate::settings::Threshold;
 use crate::verdict::{Claim, Command, Judging, Phrase, Reading, Verb};
@@ -51,49 +53,26 @@ impl RowCheck for HighConsumerRedelivery {
 
     fn judge(seen: &Seen<'_, Consumer>, past: &mut Past, at: &Judging<'_>) -> Judged {
         let row = seen.row()?;
-        if row.get(consumer::ACK_POLICY)? == "none" {
+        let detail = if seen.has_only_state() {
+            // A filter can only hide redeliveries from the sequences, so either sign is proof.
+            match (past.among_deliveries(seen, at), past.among_outstanding(&row, at)) {
+                (Ok(Some(detail)), _) => Some(detail),
+                (_, other) => other?,
+            }
+        } else if row.get(consumer::ACK_POLICY)? == "none" {
             return Ok(Outcome::NotApplicable);
-        }
-        let detail = if row.get(consumer::FILTER)?.is_empty()
-            && row.get(consumer::FILTERS)?.is_empty()
-        {
-            let now = (row.get(consumer::DELIVERED)?, row.get(consumer::DELIVERED_SEQ)?);
-            let before = past.delivered.replace(now).unwrap_or(now);
-            let (all, first) = (now.0.saturating_sub(before.0), now.1.saturating_sub(before.1));
-            let grown = past.share.add(
-                (all.saturating_sub(first), all),
-                (at.settings.count(&LEAST), 0),
-                at.context.time,
-            )?;
-            let threshold = at.settings.count(&SHARE);
-            at.measure(
-                seen.subject(),
-                Reading::new("redeliveries", Unit::Percent, grown.percent() as f64)
-                    .limit("threshold", threshold),
-            );
-            let is_high = past.open.reaches(grown.percent() as f64, threshold) && grown.part > 0;
-            is_high.then(|| format!("{} of {} deliveries", number(grown.part), number(grown.whole)))
+        } else if row.get(consumer::FILTER)?.is_empty() && row.get(consumer::FILTERS)?.is_empty() {
+            past.among_deliveries(seen, at)?
         } else {
-            // A filter leaves gaps in the stream sequence, so only the messages in redelivery now can be counted.
-            let (again, outstanding) =
-                (row.get(consumer::REDELIVERED)?, row.get(consumer::ACK_PENDING)?);
-            let is_high = past
-                .always
-                .twice(outstanding >= OUTSTANDING && again >= outstanding.div_ceil(2), at)?;
-            is_high.then(|| {
-                format!(
-                    "{} of {} outstanding acks",
-                    number(again.min(outstanding)),
-                    number(outstanding)
-                )
-            })
+            past.among_outstanding(&row, at)?
         };
         let Some(detail) = detail else { return Ok(Outcome::Ok) };
         let wait =
-            duration_ms((row.get(consumer::ACK_WAIT)? / 1_000_000).try_into().unwrap_or(i64::MAX));
+            row.get(consumer::ACK_WAIT).map(|ns| (ns / 1_000_000).try_into().unwrap_or(i64::MAX));
+        let wait = wait.map(|ms| format!(" of {}", duration_ms(ms))).unwrap_or_default();
         let step = Phrase::from("check whether the clients of ")
             .subject()
-            .text(&format!(" fail, or take longer than its ack_wait of {wait}"));
+            .text(&format!(" fail, or take longer than its ack_wait{wait}"));
         let claim = Claim::new(
             Verb::state("redelivers", "redeliver", "redelivered"),
             "many messages",
@@ -116,4 +95,51 @@ struct Past {
     share: Share,
     open: Open,
     always: Always,
+}
+
+impl Past {
+    fn among_deliveries(
+        &mut self,
+        seen: &Seen<'_, Consumer>,
+        at: &Judging<'_>,
+    ) -> Result<Option<String>, Hidden> {
+        let row = seen.row()?;
+        let now = (row.get(consumer::DELIVERED)?, row.get(consumer::DELIVERED_SEQ)?);
+        // A consumer that went back was recreated or reset, and its deliveries are first ones.
+        let before = self.delivered.replace(now).filter(|before| before.1 <= now.1).unwrap_or(now);
+        let (all, first) = (now.0.saturating_sub(before.0), now.1.saturating_sub(before.1));
+        let grown = self.share.add(
+            (all.saturating_sub(first), all),
+            (at.settings.count(&LEAST), 0),
+            at.context.time,
+        )?;
+        let threshold = at.settings.count(&SHARE);
+        at.measure(
+            seen.subject(),
+            Reading::new("redeliveries", Unit::Percent, grown.percent() as f64)
+                .limit("threshold", threshold),
+        );
+        let is_high = self.open.reaches(grown.percent() as f64, threshold) && grown.part > 0;
+        Ok(is_high.then(|| format!("{} of {} deliveries", number(grown.part), number(grown.whole))))
+    }
+
+    /// A filter leaves gaps in the stream sequence, so only the messages in redelivery now can be counted.
+    fn among_outstanding(
+        &mut self,
+        row: &Row<'_, Consumer>,
+        at: &Judging<'_>,
+    ) -> Result<Option<String>, Hidden> {
+        let (again, outstanding) =
+            (row.get(consumer::REDELIVERED)?, row.get(consumer::ACK_PENDING)?);
+        let is_high = self
+            .always
+            .twice(outstanding >= OUTSTANDING && again >= outstanding.div_ceil(2), at)?;
+        Ok(is_high.then(|| {
+            format!(
+                "{} of {} outstanding acks",
+                number(again.min(outstanding)),
+                number(outstanding)
+            )
+        }))
+    }
 }

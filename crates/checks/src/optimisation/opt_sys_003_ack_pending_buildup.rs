@@ -1,5 +1,7 @@
 //! `OPT_SYS_003`: a consumer is at or near `max_ack_pending`.
 
+mod unknown_limit;
+
 use jiff::Timestamp;
 use nats_hindsight_model::assets::{ConsumerRole, effective};
 use nats_hindsight_model::rows::tables::{Consumer, consumer, jetstream};
@@ -53,9 +55,15 @@ const CITED: usize = 5;
 
 struct AckPendingBuildup;
 
+#[derive(Default, PartialEq)]
+struct Past {
+    at_limit: Option<AtLimit>,
+    standstill: Option<unknown_limit::Standstill>,
+}
+
 impl RowCheck for AckPendingBuildup {
     type Table = Consumer;
-    type Past = Option<AtLimit>;
+    type Past = Past;
     const COLUMNS: &'static [&'static Declared] = &[
         consumer::MAX_ACK_PENDING.declared(),
         consumer::ACK_PENDING.declared(),
@@ -70,11 +78,16 @@ impl RowCheck for AckPendingBuildup {
         consumer::REDELIVERED.declared(),
         consumer::PAUSED.declared(),
         consumer::PUSH_BOUND.declared(),
+        consumer::WAITING.declared(),
     ];
     const TOLD_BY: &'static [&'static str] = &["CONSUMER_006"];
 
     fn judge(seen: &Seen<'_, Consumer>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
         let row = seen.row()?;
+        if seen.has_only_state() {
+            return unknown_limit::judge(&row, &mut past.standstill, at.context.time);
+        }
+        let past = &mut past.at_limit;
         let most = u64::try_from(row.get(consumer::MAX_ACK_PENDING)?).unwrap_or(0);
         if most == 0 || is_resting(&row) {
             *past = None;
@@ -180,15 +193,18 @@ fn at_limit(acks: &str, waiting: u64) -> Suspicion {
     Suspicion::new(Verb::BE, what, SECOND_LOOK)
 }
 
-fn stalled(acks: &str, waiting: u64) -> Bad {
+fn stall() -> Claim {
     let step = Phrase::from("check why the clients of ")
         .subject()
         .text(" do not ack: they may be hung, failing or disconnected");
-    let waiting = unprocessed(waiting);
-    let claim = Claim::new(Verb::BE, "stalled", step)
+    Claim::new(Verb::BE, "stalled", step)
         .run(Command::new(INFO))
-        .detail(format!("max_ack_pending reached ({acks}), {waiting}"))
-        .afterwards(Phrase::from("to find the cause, read the logs of the clients of ").subject());
+        .afterwards(Phrase::from("to find the cause, read the logs of the clients of ").subject())
+}
+
+fn stalled(acks: &str, waiting: u64) -> Bad {
+    let waiting = unprocessed(waiting);
+    let claim = stall().detail(format!("max_ack_pending reached ({acks}), {waiting}"));
     let summary = format!(
         "max_ack_pending is reached ({acks}) and the ack floor has not advanced since the previous snapshot; \
          {waiting} cannot be delivered"

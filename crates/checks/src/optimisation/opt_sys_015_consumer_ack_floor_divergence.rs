@@ -47,7 +47,8 @@ impl RowCheck for ConsumerAckFloorDivergence {
 
     fn judge(seen: &Seen<'_, Consumer>, past: &mut Self::Past, at: &Judging<'_>) -> Judged {
         let row = seen.row()?;
-        if row.get(consumer::ACK_POLICY)? != "explicit" {
+        // With another policy, no message above the floor is acknowledged.
+        if !seen.has_only_state() && row.get(consumer::ACK_POLICY)? != "explicit" {
             return Ok(Outcome::NotApplicable);
         }
         let (floor, delivered) = (row.get(consumer::ACKED_SEQ)?, row.get(consumer::DELIVERED)?);

@@ -13,6 +13,7 @@ pub(super) const NANOS: f64 = 1e9;
 /// The value that a row has in a column; `None` if nobody knows it.
 pub(super) fn of(column: &'static Declared, cell: &Cell) -> Option<Value> {
     match (column.of, cell) {
+        (_, Cell::Other) => None,
         (Type::Presence, cell) => Some(Value::Bool(*cell == Cell::Block)),
         (of, Cell::Absent) if column.absent == Absent::Zero && of != Type::Time => Some(sample(of)),
         (Type::Time, Cell::Text(text)) => text.parse().ok().map(moment),

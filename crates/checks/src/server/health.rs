@@ -62,8 +62,8 @@ pub(super) fn faults(server: &Seen<'_, Health>, about: About) -> Result<Vec<Faul
     });
     let mut all: Vec<Fault> = listed.collect::<Result<_, _>>()?;
     let is_listed = !all.is_empty();
-    let first = row.get(health::ERROR)?;
     if !is_listed && row.get(health::STATUS)? != "ok" {
+        let first = row.get(health::ERROR)?;
         let [account, stream, consumer] = names_in(&first);
         let facts = server.facts(&row, &[health::ERROR.declared()]);
         all.push(Fault {

@@ -20,6 +20,7 @@ use self::loss::Loss;
 use self::replacements::{Replacements, SeatKey};
 use self::visitors::Visitors;
 use crate::check::{Check, Follow, Scan};
+use crate::evidence::peer_count;
 use crate::internal::Trouble;
 use crate::kit::LISTED_SERVERS;
 use crate::logged;
@@ -64,6 +65,9 @@ struct State {
     /// Members that entered lame duck mode, until they answer again.
     lame_ducks: BTreeSet<SeatKey>,
     visitors: Visitors,
+    /// Ids of missing processes that their peers stopped counting. The count rises again as soon as the next process
+    /// connects, which may be before that one is first read.
+    uncounted: BTreeSet<SmolStr>,
 }
 
 /// What became of a member.
@@ -123,6 +127,7 @@ impl Follow for ServerLost {
         let census = &facts.census;
         let clusters = state.tracker.next_epoch(census, out.context.time);
         state.farewells.next_epoch(&facts.events, out.context.epoch);
+        state.note_uncounted(&clusters, census);
         for cluster in &clusters.all {
             state.replacements.observe(cluster, census);
             state.visitors.observe(cluster, census, out.context.time);
@@ -201,6 +206,15 @@ impl State {
         }
     }
 
+    fn note_uncounted(&mut self, clusters: &Clusters, census: &Census) {
+        let before = std::mem::take(&mut self.uncounted);
+        let missing =
+            clusters.all.iter().flat_map(|it| it.silent.values().chain(it.departed.values()));
+        let ids = missing.map(|member| &member.id);
+        self.uncounted
+            .extend(ids.filter(|id| before.contains(*id) || census.is_uncounted(id)).cloned());
+    }
+
     /// Forgets the events of servers that are no member any more, neither present nor lost.
     fn forget_farewells(&mut self, clusters: &Clusters) {
         let ids: BTreeSet<&str> = clusters
@@ -240,7 +254,9 @@ impl State {
             return Fate::Replaced(by.clone());
         }
         let listed = cluster.named_by.contains_key(&member.seat);
-        let is_dropped = !listed && cluster.has_routes && cluster.membership_known;
+        let is_dropped = !listed
+            && ((cluster.has_routes && cluster.membership_known)
+                || self.uncounted.contains(&member.id));
         let Some(requests) = census.requests_to(&member.id, member.url.as_deref()) else {
             let is_lost = is_dropped && census.was_gathered();
             return if is_lost { Fate::Lost } else { Fate::Unknown(Reason::NotAsked) };
@@ -303,7 +319,10 @@ fn evidence(state: &State, cluster: &Cluster, member: &Member, census: &Census) 
     });
     let listing = cluster.answered.iter().filter(|id| census.routes.contains_key(*id));
     let peers = listing.take(LISTED_SERVERS).flat_map(|id| of_peer(id, member, census));
-    farewell.into_iter().chain(request).chain(peers).collect()
+    let counting =
+        cluster.answered.iter().take(LISTED_SERVERS).filter(|_| census.is_uncounted(&member.id));
+    let counts = counting.filter_map(|id| peer_count(census.servers.get(id)?));
+    farewell.into_iter().chain(request).chain(peers).chain(counts).collect()
 }
 
 /// The route that a peer lists to a member, if any, and how many servers that peer counts.

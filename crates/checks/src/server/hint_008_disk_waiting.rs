@@ -39,6 +39,9 @@ impl RowCheck for DiskWaiting {
     fn judge(server: &Seen<'_, Server>, past: &mut TroubleCounter, at: &Judging<'_>) -> Judged {
         // Servers before 2.12.14 and 2.14.4 do not count them.
         let Ok(count) = server.row()?.get(server::DISK_WAITS) else {
+            if !server.predates(server::DISK_WAITS.declared()) {
+                server.get(server::DISK_WAIT_TIME)?;
+            }
             return Ok(Outcome::NotApplicable);
         };
         server.measure_growth(("new disk I/O waits", count), past.counter, 0, at);

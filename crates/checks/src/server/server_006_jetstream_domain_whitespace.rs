@@ -32,7 +32,7 @@ impl RowCheck for JetstreamDomainWhitespace {
     fn judge(server: &Seen<'_, Server>, (): &mut (), _: &Judging<'_>) -> Judged {
         let row = server.row()?;
         let domain = row.get(server::JS_DOMAIN)?;
-        if row.get(server::JETSTREAM).is_err() || domain.is_empty() {
+        if !server.has_jetstream()? || domain.is_empty() {
             return Ok(Outcome::NotApplicable);
         }
         if !has_blank(&domain) {

@@ -91,7 +91,8 @@ impl RowCheck for ServerRestarted {
     fn judge(server: &Seen<'_, Server>, runs: &mut Runs, at: &Judging<'_>) -> Judged {
         runs.listened.next_epoch(server.attendance().listening);
         let was_there = runs.answered.is_some() && runs.answered == at.context.previous;
-        if server.answered() {
+        // An epoch that skipped the server reports no outage that would stand for the restart.
+        if server.answered() || (was_there && server.attendance().was_skipped(server.name())) {
             runs.answered = Some(at.context.time);
         }
         let now = Run::of(server, at)?;

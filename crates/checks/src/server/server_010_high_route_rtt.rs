@@ -87,7 +87,7 @@ impl RouteCheck for HighRouteRtt {
         if mesh.is_alone() {
             return Ok(Outcome::NotApplicable);
         }
-        mesh.routes_of_system().try_for_each(|link| link.get(route::RTT).map(drop))?;
+        mesh.all_have_rtt()?;
         Ok(Outcome::Ok)
     }
 

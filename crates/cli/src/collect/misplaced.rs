@@ -4,10 +4,12 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use nats_hindsight_snapshot::holds_key;
 
 /// Options whose value is a secret, or is often confused with one.
-const SECRET_OPTIONS: [&str; 12] = [
+const SECRET_OPTIONS: [&str; 14] = [
     "--user",
     "--password",
     "--token",
+    "--token-file",
+    "--header",
     "--jwt",
     "--seed",
     "--creds",

@@ -8,6 +8,7 @@ mod misplaced;
 mod monitoring;
 mod precedence;
 mod progress;
+mod prometheus;
 mod selection;
 mod table;
 
@@ -57,6 +58,9 @@ Examples:
     hindsight collect --context system --dry-run
   Record from a container without a writable volume:
     kubectl exec POD -- hindsight collect --context system --out - > epoch.ndjson.zst
+  Fetch the last six hours from Prometheus, if nothing was recorded:
+    hindsight collect --prometheus http://prometheus:9090 --match 'namespace=\"messaging\"' \\
+      --from 6h --out history
 
 Other users of this machine can see passwords and tokens on the command line. Use a context, a
 file, NATS_PASSWORD or NATS_TOKEN instead.
@@ -66,13 +70,13 @@ names no server, context or monitoring port.
 
 Exit codes (with --every, for the last whole epoch):
   0  every request was answered
-  1  nothing answered, or nothing could be written
+  1  nothing answered, no metrics matched, or nothing could be written
   2  invalid options
-  4  some requests were not answered; the snapshot says which";
+  4  some requests were not answered; the snapshot or the captures file says which";
 
 /// Records a running NATS system into snapshots
 #[derive(Args, Debug)]
-#[command(after_long_help = EXAMPLES)]
+#[command(after_long_help = EXAMPLES, mut_arg("timeout", prometheus::longer_timeout))]
 pub(crate) struct CollectArgs {
     #[command(flatten)]
     record: RecordArgs,
@@ -86,6 +90,9 @@ pub(crate) struct CollectArgs {
     /// The key for --redact, outside the output folder. It is created if it does not exist
     #[arg(long, value_name = "FILE", requires = "redact", help_heading = "Recording")]
     key: Option<PathBuf>,
+
+    #[command(flatten)]
+    history: prometheus::PrometheusArgs,
 }
 
 // The options that `collect`, `watch` and `gate` share. A doc comment would replace their descriptions.
@@ -160,16 +167,15 @@ pub(crate) struct RecordArgs {
 
 /// Records a system as the options say.
 pub(crate) fn run(args: CollectArgs) -> ExitCode {
+    match args.history.resolve(&args.record) {
+        Ok(Some(fetch)) => return prometheus::run(&fetch, args.verbose),
+        Ok(None) => {}
+        Err(text) => return refuse(&text),
+    }
     let dry_run = args.record.dry_run;
     let settings = match settings(args.record) {
         Ok(settings) => settings,
-        Err(text) => {
-            print_error(&format!(
-                "error: {}\n\nFor more, try `hindsight collect --help`.",
-                shown(&text)
-            ));
-            return ExitCode::from(USAGE);
-        }
+        Err(text) => return refuse(&text),
     };
     if dry_run {
         return plan(&settings);
@@ -195,6 +201,11 @@ pub(crate) fn run(args: CollectArgs) -> ExitCode {
         Ok(None) => ExitCode::from(PARTIAL),
         Err(error) => failed(&error),
     }
+}
+
+fn refuse(text: &str) -> ExitCode {
+    print_error(&format!("error: {}\n\nFor more, try `hindsight collect --help`.", shown(text)));
+    ExitCode::from(USAGE)
 }
 
 fn key(path: &Path, settings: &Settings) -> Result<Key, CliError> {
@@ -249,10 +260,13 @@ fn next_command(summary: &EpochSummary, settings: &Settings) -> Option<Invocatio
     let Output::Folder(folder) = &settings.output else { return None };
     // The current folder may hold anything, while another one was chosen for the recording.
     let is_one_file = folder == Path::new(".") && settings.every.is_none();
-    let path = if is_one_file { summary.place.as_str() } else { folder.to_str()? };
+    Some(analyze_command(if is_one_file { summary.place.as_str() } else { folder.to_str()? }))
+}
+
+fn analyze_command(path: &str) -> Invocation {
     let path = if path.starts_with('-') { format!("./{path}") } else { path.to_owned() };
     let command = vec!["hindsight".to_owned(), "analyze".to_owned(), path];
-    Some(Invocation { command, ..Invocation::default() })
+    Invocation { command, ..Invocation::default() }
 }
 
 pub(crate) fn settings(args: RecordArgs) -> Result<Settings, String> {

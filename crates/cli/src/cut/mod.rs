@@ -16,7 +16,7 @@ use nats_hindsight_analyzer::registry::Rules;
 use nats_hindsight_analyzer::report::{Finding, Report};
 use nats_hindsight_analyzer::survey;
 use nats_hindsight_files::NewFile;
-use nats_hindsight_model::intake::Intake;
+use nats_hindsight_model::intake::{EpochIndex, Intake};
 
 use crate::error::{CliError, print_message};
 use crate::selection::Selection;
@@ -31,8 +31,15 @@ Examples:
 The bytes of the replies stay as they were recorded. If a finding needs log lines or Kubernetes
 objects, the cut is a ZIP archive that also holds these, without their secrets.";
 
-const ARCHIVES: &str =
-    "archives of `nats audit gather` cannot be cut; each is one epoch, so copy the file";
+/// The error for epochs that are not stored as snapshots.
+fn cannot_cut(epochs: &[EpochIndex]) -> CliError {
+    let text = if epochs.iter().any(|epoch| epoch.is_archive() && epoch.is_from_metrics()) {
+        "metrics cannot be cut; fetch a shorter range with `hindsight collect --prometheus`"
+    } else {
+        "archives of `nats audit gather` cannot be cut; each is one epoch, so copy the file"
+    };
+    CliError::Usage(text.to_owned())
+}
 
 #[derive(Debug, Args)]
 #[command(after_help = EXAMPLES)]
@@ -54,6 +61,9 @@ pub(crate) fn run(args: &CutArgs, rules: &Rules) -> Result<ExitCode, CliError> {
     let limits = sources::limits(&args.sources)?;
     let sources = sources::held(args.sources.paths(), &limits)?;
     let mut intake = sources::open_sources(&sources, &limits, rules.messages())?;
+    if !intake.profiles().is_empty() {
+        print_message("note", "a cut cannot keep heap profiles; send them separately");
+    }
     if intake.has_logs()
         || intake.platform().is_some()
         || !intake.quoted_errors().is_empty()
@@ -77,8 +87,8 @@ pub(crate) fn run(args: &CutArgs, rules: &Rules) -> Result<ExitCode, CliError> {
         let text = "the epochs that show the finding lie outside the range of --from and --to";
         return Err(CliError::Usage(text.to_owned()));
     }
-    if intake.epochs.iter().any(nats_hindsight_model::intake::EpochIndex::is_archive) {
-        return Err(CliError::Usage(ARCHIVES.to_owned()));
+    if intake.epochs.iter().any(EpochIndex::is_archive) {
+        return Err(cannot_cut(&intake.epochs));
     }
     write(&intake, &args.out).map_err(results::failed(&args.out))?;
     if intake.epochs.iter().any(survey::has_credential) {

@@ -24,7 +24,7 @@ use nats_hindsight_verdict::configured::CONFIG;
 use super::contents::{Contents, LogExcerpt};
 use super::expected::{Expected, causes};
 use super::period::Period;
-use super::{ARCHIVES, CutArgs, findings, judge, minimise};
+use super::{CutArgs, cannot_cut, findings, judge, minimise};
 use crate::error::{CliError, print_message};
 use crate::progress::Progress;
 use crate::{finding_id, results, sources};
@@ -125,7 +125,7 @@ impl<'a> Cutter<'a> {
         self.intake.epochs.retain(|epoch| self.range.contains(epoch.start()));
         let had_archives = self.intake.epochs.iter().any(EpochIndex::is_archive);
         if had_archives && self.args.finding.is_none() {
-            return Err(CliError::Usage(ARCHIVES.to_owned()));
+            return Err(cannot_cut(&self.intake.epochs));
         }
         self.intake.epochs.retain(|epoch| !epoch.is_archive());
         let report = judge(&self.intake, &self.options)?;
@@ -144,7 +144,7 @@ impl<'a> Cutter<'a> {
         }
         if !lost.is_empty() {
             let reason = if had_archives {
-                "it needs saved replies or an archive of `nats audit gather`, which cannot be cut; `hindsight redact` copies them"
+                "it needs saved replies or an archive of `nats audit gather`, or metrics, which cannot be cut; `hindsight redact` copies them"
             } else {
                 "it needs epochs outside the range of --from and --to"
             };

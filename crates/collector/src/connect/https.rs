@@ -1,4 +1,4 @@
-//! HTTPS to a monitoring port with the same trust as connections to a client port.
+//! HTTPS to a monitoring port or to Prometheus, with the same trust as connections to a client port.
 //!
 //! A server presents the same certificate on both. ureq accepts root certificates but no verifier,
 //! so this is a connector of our own.
@@ -16,6 +16,9 @@ use ureq::unversioned::transport::{
 };
 use ureq::{Agent, Error};
 
+use super::field::{Field, Origins};
+use super::spec::Tls;
+use super::tls::{ClientCertificate, check};
 use super::trust::{Trust, certificates};
 
 /// An agent that trusts the certificates in `ca`, or else the public CAs.
@@ -24,8 +27,27 @@ pub(crate) fn http_agent(config: ureq::config::Config, ca: Option<&Path>) -> Res
     certificates(ca)?;
     let trust = Trust { file: Some(ca.to_owned()), ..Trust::default() };
     let tls = trust.into_builder().map_err(|error| error.to_string())?.with_no_client_auth();
+    Ok(agent(config, tls))
+}
+
+/// An agent with the files of the `--tls-*` options. Without a CA, it trusts those of the machine.
+pub(crate) fn https_agent(config: ureq::config::Config, files: &Tls) -> Result<Agent, String> {
+    let options = [(Field::Ca, "--tls-ca"), (Field::Cert, "--tls-cert"), (Field::Key, "--tls-key")];
+    let origins = Origins(options.map(|(field, option)| (field, option.to_owned())).into());
+    check(files, &origins).map_err(|error| error.to_string())?;
+    let machine = files.ca.is_none().then(|| rustls_native_certs::load_native_certs().certs);
+    let trust = Trust { file: files.ca.clone(), machine: machine.unwrap_or_default() };
+    let builder = trust.into_builder().map_err(|error| error.to_string())?;
+    let tls = match ClientCertificate::of(files) {
+        Some(client) => builder.with_client_cert_resolver(Arc::new(client)),
+        None => builder.with_no_client_auth(),
+    };
+    Ok(agent(config, tls))
+}
+
+fn agent(config: ureq::config::Config, tls: ClientConfig) -> Agent {
     let connector = ().chain(TcpConnector::default()).chain(Encrypt(Arc::new(tls)));
-    Ok(Agent::with_parts(config, connector, DefaultResolver::default()))
+    Agent::with_parts(config, connector, DefaultResolver::default())
 }
 
 #[derive(Debug)]

@@ -23,8 +23,9 @@ pub use context::{ContextError, load as load_context, selected as selected_conte
 pub use error::ConnectError;
 pub use field::Field;
 pub use given::{ConnectionOptions, OptionsError};
-pub(crate) use https::http_agent;
+pub(crate) use https::{http_agent, https_agent};
 pub(crate) use inbox::{Arrival, ReplyStream};
 pub(crate) use link::{Link, SendError};
 pub use login::Login;
+pub(crate) use reference::read as read_text;
 pub use spec::{ConnectionSpec, Role, Tls};

@@ -66,7 +66,7 @@ pub(super) fn path(value: &OsStr) -> Result<PathBuf, String> {
 }
 
 /// Reads a small file as text.
-pub(super) fn read(path: &Path) -> io::Result<String> {
+pub(crate) fn read(path: &Path) -> io::Result<String> {
     let mut bytes = Vec::new();
     File::open(path)?.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > MAX_FILE_BYTES {

@@ -74,13 +74,13 @@ pub(super) fn check(tls: &Tls, origins: &Origins) -> Result<(), ConnectError> {
 /// The files of a client certificate. They are read for each handshake, because certificates are
 /// renewed during a long run.
 #[derive(Debug)]
-struct ClientCertificate {
+pub(super) struct ClientCertificate {
     cert: PathBuf,
     key: PathBuf,
 }
 
 impl ClientCertificate {
-    fn of(tls: &Tls) -> Option<Self> {
+    pub(super) fn of(tls: &Tls) -> Option<Self> {
         Some(Self { cert: tls.cert.clone()?, key: tls.key.clone()? })
     }
 

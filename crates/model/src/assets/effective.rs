@@ -3,6 +3,8 @@
 //! The server writes most defaults into the configuration that it reports, such as those of
 //! `max_ack_pending` and `duplicate_window`. This module has the rules that it does not write down.
 
+use smol_str::SmolStr;
+
 use crate::rows::tables::account::detail;
 use crate::rows::tables::{
     AccountDetail, Consumer, ConsumerPeer, JetStream, Stream, consumer, jetstream, stream,
@@ -17,6 +19,20 @@ const DEFAULT_ACK_WAIT_MS: i64 = 30_000;
 /// Whether a stream removes messages once they are acknowledged, and keeps them until then.
 pub fn removes_acknowledged(row: &Row<'_, Stream>) -> Result<bool, Missing> {
     Ok(row.get(stream::RETENTION)? != "limits")
+}
+
+/// `file` or `memory`. Without the configuration, the name of the Raft group has its initial, as in `S-R3F-…`
+/// (`groupName` in the server). The number there can be outdated, but the storage type cannot be edited. Needs the
+/// column `storage`.
+#[doc(hidden)]
+pub fn storage(row: &Row<'_, Stream>) -> Result<SmolStr, Missing> {
+    row.get(stream::STORAGE).or_else(|missing| {
+        match row.text(stream::RAFT_GROUP).map(|it| it.as_bytes()) {
+            Some([b'S', b'-', b'R', _, b'F', b'-', ..]) => Ok("file".into()),
+            Some([b'S', b'-', b'R', _, b'M', b'-', ..]) => Ok("memory".into()),
+            _ => Err(missing),
+        }
+    })
 }
 
 /// Whether the server accepts more than one replica for a stream. Needs the column `persist_mode`.

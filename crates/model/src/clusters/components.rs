@@ -107,7 +107,7 @@ fn place_without_routes<'a>(
     let no_routes = sets.is_empty();
     for id in unplaced {
         let remotes = census.servers.get(id).and_then(|server| server.remotes);
-        if remotes == Some(0) {
+        if remotes == Some(0) && !census.may_be_joining(id) {
             sets.push(BTreeSet::from([*id]));
             continue;
         }

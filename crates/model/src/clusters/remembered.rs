@@ -161,9 +161,9 @@ impl RememberedCluster {
             if present.contains(seat) || cluster.silent.contains_key(seat) {
                 continue;
             }
-            // Without any route list, nothing shows whether peers still list the member.
-            let missing =
-                if cluster.has_routes { &mut cluster.departed } else { &mut cluster.silent };
+            // Without any route list, only the counts of its peers can show that they dropped it.
+            let is_dropped = cluster.has_routes || census.is_uncounted(&member.id);
+            let missing = if is_dropped { &mut cluster.departed } else { &mut cluster.silent };
             missing.insert(seat.clone(), member.clone());
         }
     }

@@ -7,6 +7,7 @@ use nats_hindsight_bundle::quoted::QuotedError;
 use super::input::Input;
 use super::{EpochIndex, Intake};
 use crate::conf::ServerConfig;
+use crate::heap::HeapProfile;
 use crate::logs::{LogFile, LogZone};
 use crate::platform::Platform;
 
@@ -21,6 +22,8 @@ pub(super) struct Attached {
     pub(super) platform: Option<Arc<Platform>>,
     /// The configurations of all inputs.
     pub(super) configurations: Arc<[ServerConfig]>,
+    /// The heap profiles of all inputs.
+    pub(super) profiles: Arc<[HeapProfile]>,
 }
 
 impl Attached {
@@ -92,6 +95,12 @@ impl Intake {
             Some(epoch) => &epoch.configurations,
             None => self.inputs.first().map_or(&[], |input| &input.attached.configurations),
         }
+    }
+
+    /// The heap profiles of all inputs, the oldest first.
+    #[doc(hidden)]
+    pub fn profiles(&self) -> &[HeapProfile] {
+        self.inputs.first().map_or(&[], |input| &input.attached.profiles)
     }
 
     /// Forgets all configurations but those at these positions.

@@ -4,8 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use nats_hindsight_snapshot::format::Limits;
+use nats_hindsight_snapshot::lines::EpochLine;
 
 use super::index::EpochIndex;
+use super::metrics::{self, MetricsEpoch};
 use super::open::Opened;
 use super::origin::Origin;
 use super::problem::Problem;
@@ -16,7 +18,7 @@ use crate::order::Order as _;
 /// The epochs by start, place in their run, and UUID; and the problems of everything that belongs
 /// to none of them.
 pub(super) fn assemble(opened: Opened, limits: &Limits) -> (Vec<EpochIndex>, Vec<Problem>) {
-    let Opened { sources, frames, lost, archives, mut problems, .. } = opened;
+    let Opened { sources, frames, lost, archives, metrics, mut problems, .. } = opened;
     let limits = Arc::new(limits.clone());
     let files = Arc::new(SnapshotFiles::new(sources, Arc::clone(&limits)));
     let mut epochs = Vec::new();
@@ -30,11 +32,46 @@ pub(super) fn assemble(opened: Opened, limits: &Limits) -> (Vec<EpochIndex>, Vec
     let mut archives = archive::without_repeats(archives, &mut problems);
     archive::mark_overlaps(&mut archives);
     epochs.extend(archives.into_iter().map(|epoch| of_archive(epoch, &limits)));
+    sort(&mut epochs);
+    let scraped = metrics::assemble(metrics, &epochs, &limits, &mut problems);
+    epochs.extend(scraped.into_iter().map(|epoch| of_metrics(epoch, &limits)));
+    sort(&mut epochs);
+    (epochs, problems)
+}
+
+fn sort(epochs: &mut [EpochIndex]) {
     epochs.order_by(|a, b| {
         let order = |epoch: &EpochIndex| (epoch.head.start, epoch.head.run.sequence);
         order(a).cmp(&order(b)).then_with(|| a.uuid.cmp(&b.uuid))
     });
-    (epochs, problems)
+}
+
+fn of_metrics(epoch: MetricsEpoch, limits: &Arc<Limits>) -> EpochIndex {
+    EpochIndex {
+        totals: Some(epoch.end()),
+        ..index(epoch.head(), format!("sha256:{}", epoch.digest()), Origin::Metrics(epoch), limits)
+    }
+}
+
+/// An epoch of which nothing was lost.
+fn index(head: EpochLine, digest: String, origin: Origin, limits: &Arc<Limits>) -> EpochIndex {
+    EpochIndex {
+        uuid: head.uuid.clone(),
+        head,
+        has_header: true,
+        totals: None,
+        end_known: true,
+        digest,
+        complete: true,
+        problems: Vec::new(),
+        origin,
+        limits: Arc::clone(limits),
+        platform: None,
+        configurations: Arc::default(),
+        profiles: Arc::default(),
+        bounds: None,
+        skipped: Arc::default(),
+    }
 }
 
 /// A redacted copy stores the bounds of an epoch with rounded numbers as snapshots of their own.
@@ -54,38 +91,26 @@ fn with_bounds(all: Vec<EpochIndex>) -> Vec<EpochIndex> {
 
 fn of_snapshot(assembled: snapshot::Assembled, limits: &Arc<Limits>) -> EpochIndex {
     EpochIndex {
-        uuid: assembled.head.uuid.clone(),
-        head: assembled.head,
         has_header: assembled.has_header,
         totals: assembled.totals,
         end_known: assembled.end_known,
-        digest: assembled.digest,
         complete: assembled.complete,
         problems: assembled.problems,
-        origin: Origin::Snapshot(assembled.epoch),
-        limits: Arc::clone(limits),
-        platform: None,
-        configurations: Arc::default(),
-        skipped: Arc::default(),
-        bounds: None,
+        ..index(assembled.head, assembled.digest, Origin::Snapshot(assembled.epoch), limits)
     }
 }
 
 fn of_archive(assembled: archive::Assembled, limits: &Arc<Limits>) -> EpochIndex {
     EpochIndex {
-        uuid: assembled.head.uuid.clone(),
-        head: assembled.head,
-        has_header: true,
         totals: Some(assembled.end),
-        end_known: true,
-        digest: assembled.digest,
         complete: assembled.complete,
         problems: assembled.problems,
-        origin: Origin::Archive(Box::new(assembled.epoch)),
-        limits: Arc::clone(limits),
-        platform: None,
-        configurations: Arc::default(),
-        skipped: Arc::default(),
         bounds: assembled.bounds.map(|both| Box::new(both.map(|one| of_archive(one, limits)))),
+        ..index(
+            assembled.head,
+            assembled.digest,
+            Origin::Archive(Box::new(assembled.epoch)),
+            limits,
+        )
     }
 }

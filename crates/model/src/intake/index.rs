@@ -10,11 +10,14 @@ use nats_hindsight_snapshot::format::{Limits, Line};
 use nats_hindsight_snapshot::lines::{EndLine, EpochLine, RedactedLine};
 
 use super::lines::{Decode, ReadLine};
+use super::metrics::{Citations, MetricsEpoch};
 use super::origin::{EpochReader, Origin};
 use super::problem::Problem;
 use super::saved::{Locator, Saved};
 use super::snapshot::FrameRef;
+use crate::heap::HeapProfile;
 use crate::platform::Platform;
+use crate::systems::Process;
 
 /// One epoch that is not read yet.
 ///
@@ -47,6 +50,7 @@ pub struct EpochIndex {
     pub(super) platform: Option<Arc<Platform>>,
     /// The configurations of all inputs.
     pub(super) configurations: Arc<[crate::conf::ServerConfig]>,
+    pub(super) profiles: Arc<[HeapProfile]>,
     pub(super) skipped: Arc<[Timestamp]>,
     pub(super) bounds: Option<Box<[Self; 2]>>,
 }
@@ -63,6 +67,12 @@ impl EpochIndex {
         &self.skipped
     }
 
+    /// The heap profiles of all inputs.
+    #[doc(hidden)]
+    pub fn profiles(&self) -> &[HeapProfile] {
+        &self.profiles
+    }
+
     /// How much of anything is taken from it.
     pub fn limits(&self) -> &Limits {
         &self.limits
@@ -73,9 +83,37 @@ impl EpochIndex {
         self.origin.input().map(str::to_owned)
     }
 
-    /// Whether it is from an archive or from saved replies, and not from a snapshot.
+    /// Whether it is from an archive, saved replies or metrics, and not from a snapshot.
     pub fn is_archive(&self) -> bool {
-        matches!(self.origin, Origin::Archive(_))
+        !matches!(self.origin, Origin::Snapshot(_))
+    }
+
+    /// Whether it is made of metrics.
+    #[doc(hidden)]
+    pub fn is_from_metrics(&self) -> bool {
+        self.metrics().is_some() || self.copy_of() == Some(RedactedLine::METRICS)
+    }
+
+    /// Whether its time is a step of a query, and its samples may be older.
+    #[doc(hidden)]
+    pub fn is_time_approximate(&self) -> bool {
+        self.metrics().is_some_and(MetricsEpoch::is_stepped)
+    }
+
+    /// All processes of its system, if the intake has already found them.
+    #[doc(hidden)]
+    pub fn processes(&self) -> Option<&Arc<[Process]>> {
+        self.metrics().map(MetricsEpoch::processes)
+    }
+
+    /// Finds the series behind its values, if it is made of metrics.
+    #[doc(hidden)]
+    pub fn citations(&self) -> Option<Citations<'_>> {
+        self.metrics().map(MetricsEpoch::citations)
+    }
+
+    fn metrics(&self) -> Option<&MetricsEpoch> {
+        if let Origin::Metrics(epoch) = &self.origin { Some(epoch) } else { None }
     }
 
     /// Whether it is made of saved replies or of output of the `nats` tool.
@@ -92,6 +130,7 @@ impl EpochIndex {
     /// Whether nothing says when it was recorded. Its start is then [`UNKNOWN_TIME`](super::UNKNOWN_TIME).
     pub fn is_time_unknown(&self) -> bool {
         self.saved().is_some_and(|saved| saved.is_time_unknown)
+            || self.metrics().is_some_and(MetricsEpoch::is_time_unknown)
             || self.head.redacted.as_ref().is_some_and(|it| it.time_unknown)
     }
 
@@ -113,7 +152,7 @@ impl EpochIndex {
     fn saved(&self) -> Option<&Saved> {
         match &self.origin {
             Origin::Archive(epoch) => epoch.saved.as_ref(),
-            Origin::Snapshot(_) => None,
+            Origin::Snapshot(_) | Origin::Metrics(_) => None,
         }
     }
 
@@ -142,7 +181,7 @@ impl EpochIndex {
     pub fn copy_to(&self, out: &mut dyn Write) -> io::Result<()> {
         match &self.origin {
             Origin::Snapshot(epoch) => epoch.copy(&self.uuid, &self.head, out),
-            Origin::Archive(_) => Err(io::ErrorKind::Unsupported.into()),
+            Origin::Archive(_) | Origin::Metrics(_) => Err(io::ErrorKind::Unsupported.into()),
         }
     }
 

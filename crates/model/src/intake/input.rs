@@ -23,7 +23,7 @@ pub struct Input {
     /// `sha256:` and the digest of its bytes, or `unknown:` and the reason.
     pub digest: String,
     /// `snapshot`, `archive` (of `nats audit gather`), `bundle` (an archive of other inputs),
-    /// `replies` (saved by hand, or printed by the `nats` tool), `log`, `kubernetes`, `configuration`, `redaction`, `empty` or `foreign`.
+    /// `replies` (saved by hand, or printed by the `nats` tool), `log`, `metrics`, `kubernetes`, `configuration`, `profile`, `captures`, `redaction`, `empty` or `foreign`.
     pub kind: &'static str,
     /// How many bytes it has.
     pub bytes: u64,

@@ -6,8 +6,8 @@
 //!             files)      each input)     together)     a caller asks for it)
 //! ```
 //!
-//! `kinds` has the table that decides what a file is. An epoch is stored in a `snapshot` or in an `archive`;
-//! `origin` is what the two have in common. Documents that people `saved` become the pages of an archive in memory.
+//! `kinds` has the table that decides what a file is. An epoch is stored in a `snapshot`, an `archive` or `metrics`;
+//! `origin` is what these have in common. Documents that people `saved` become the pages of an archive in memory.
 //! Opening a snapshot unpacks nothing but headers and ends. Files are opened only while they are read.
 //! An input that can be read only once (standard input, a pipe) stays in memory, still compressed.
 
@@ -24,6 +24,7 @@ mod index;
 mod input;
 mod kinds;
 mod lines;
+mod metrics;
 mod names;
 mod open;
 mod origin;
@@ -56,9 +57,13 @@ pub use error::IntakeError;
 pub use index::EpochIndex;
 pub use input::{FileState, Input, Outcome};
 #[doc(hidden)]
+pub use kinds::NOT_FETCHED;
+#[doc(hidden)]
 pub use kinds::{ErrorFile, RedactionNote, SettingsFile};
 pub(crate) use lines::StreamCopies;
 pub use lines::{Decode, OnLine, ReadLine};
+#[doc(hidden)]
+pub use metrics::Citations;
 #[doc(hidden)]
 pub use names::ENTRY_SEPARATOR;
 #[doc(hidden)]
@@ -139,7 +144,9 @@ fn read_inputs(
     let platform = Platform::of(std::mem::take(&mut opened.objects)).map(Arc::new);
     configuration::read(&mut opened);
     let configurations: Arc<[_]> = std::mem::take(&mut opened.configurations).into();
+    let profiles = opened.take_profiles();
     for input in &mut opened.inputs {
+        input.attached.profiles = Arc::clone(&profiles);
         input.attached.configurations = Arc::clone(&configurations);
         input.attached.platform.clone_from(&platform);
     }
@@ -152,6 +159,7 @@ fn read_inputs(
     }
     let inputs = digest::inputs(inputs);
     for epoch in &mut epochs {
+        epoch.profiles = Arc::clone(&profiles);
         epoch.platform.clone_from(&platform);
         epoch.configurations = Arc::clone(&configurations);
     }

@@ -15,12 +15,14 @@ use super::configuration::TextFile;
 use super::digest::{InputDigest, ListedInput};
 use super::input::{Content, FileState, InputSource};
 use super::kinds::{Candidate, Found, Reading, is_large_archive};
+use super::metrics::Slice;
 use super::names::is_litter;
 use super::problem::Problem;
 use super::saved::{self, Piece};
 use super::snapshot::Scanned;
 use super::{Progress, archive, dumps, parallel, unpacked};
 use crate::conf::ServerConfig;
+use crate::heap::HeapProfile;
 
 /// Everything that was found in the inputs.
 #[derive(Debug, Default)]
@@ -34,12 +36,23 @@ pub(super) struct Opened {
     pub(super) lost: Vec<(u64, Problem)>,
     pub(super) archives: Vec<archive::Assembled>,
     pub(super) objects: Vec<Objects>,
+    pub(super) profiles: Vec<HeapProfile>,
+    pub(super) metrics: Vec<Slice>,
     /// By name, including those that repeat the bytes of another.
     pub(super) texts: BTreeMap<String, TextFile>,
     pub(super) configurations: Vec<ServerConfig>,
     /// The configurations in each redacted copy or cut.
     pub(super) stored_settings: Vec<Vec<ServerConfig>>,
     pub(super) problems: Vec<Problem>,
+}
+
+impl Opened {
+    /// The heap profiles in archives and in files of their own, the oldest first.
+    pub(super) fn take_profiles(&mut self) -> Arc<[HeapProfile]> {
+        let gathered = self.archives.iter_mut().flat_map(|it| it.profiles.drain(..));
+        let all: BTreeSet<HeapProfile> = self.profiles.drain(..).chain(gathered).collect();
+        all.into_iter().collect()
+    }
 }
 
 /// An input, and the position of the archive that it is in.
@@ -147,6 +160,8 @@ impl Opening<'_> {
             log,
             errors,
             objects,
+            profiles,
+            metrics,
             texts,
             has_credentials: _,
             configurations,
@@ -180,6 +195,8 @@ impl Opening<'_> {
             self.add_snapshot(scanned, source);
         }
         self.found.objects.extend(objects);
+        self.found.profiles.extend(profiles);
+        self.found.metrics.extend(metrics);
         if !configurations.is_empty() {
             self.found.stored_settings.push(configurations);
         }

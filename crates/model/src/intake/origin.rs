@@ -1,4 +1,4 @@
-//! Where the lines of an epoch come from: the frames of a snapshot, or the pages of an archive.
+//! Where the lines of an epoch come from: the frames of a snapshot, the pages of an archive, or metrics.
 
 use std::collections::BTreeSet;
 
@@ -6,6 +6,7 @@ use nats_hindsight_snapshot::Endpoint;
 
 use super::archive::{ArchiveEpoch, ArchiveReader};
 use super::lines::{Decode, OnLine, StreamCopies};
+use super::metrics::{MetricsEpoch, MetricsReader};
 use super::problem::Problem;
 use super::snapshot::{FrameRef, SnapshotEpoch, SnapshotReader};
 
@@ -14,6 +15,7 @@ use super::snapshot::{FrameRef, SnapshotEpoch, SnapshotReader};
 pub(super) enum Origin {
     Snapshot(SnapshotEpoch),
     Archive(Box<ArchiveEpoch>),
+    Metrics(MetricsEpoch),
 }
 
 impl Origin {
@@ -22,13 +24,14 @@ impl Origin {
         match self {
             Self::Snapshot(epoch) => epoch.input(),
             Self::Archive(epoch) => Some(&epoch.input.name),
+            Self::Metrics(epoch) => epoch.input(),
         }
     }
 
     pub(super) fn frames(&self) -> &[FrameRef] {
         match self {
             Self::Snapshot(epoch) => &epoch.frames,
-            Self::Archive(_) => &[],
+            Self::Archive(_) | Self::Metrics(_) => &[],
         }
     }
 
@@ -39,6 +42,7 @@ impl Origin {
                 (epoch.frames.len(), epoch.frames.iter().map(|frame| frame.stored).sum())
             }
             Self::Archive(epoch) => (epoch.pages.len(), epoch.pages.stored),
+            Self::Metrics(epoch) => (epoch.replies(), 0),
         }
     }
 
@@ -46,6 +50,7 @@ impl Origin {
         match self {
             Self::Snapshot(epoch) => epoch.endpoints(),
             Self::Archive(epoch) => epoch.endpoints(),
+            Self::Metrics(epoch) => epoch.endpoints().collect(),
         }
     }
 
@@ -53,6 +58,7 @@ impl Origin {
         match self {
             Self::Snapshot(epoch) => epoch.expected_servers(uuid),
             Self::Archive(epoch) => epoch.servers,
+            Self::Metrics(epoch) => epoch.servers(),
         }
     }
 
@@ -66,6 +72,7 @@ impl Origin {
         let lines = match self {
             Self::Snapshot(epoch) => LineReader::Snapshot(epoch.reader(uuid, wanted)),
             Self::Archive(epoch) => LineReader::Archive(ArchiveReader::new(epoch, uuid, wanted)),
+            Self::Metrics(epoch) => LineReader::Metrics(MetricsReader::new(epoch, uuid, wanted)),
         };
         EpochReader { lines, decode, known }
     }
@@ -82,6 +89,7 @@ pub struct EpochReader<'a, T> {
 enum LineReader<'a, T> {
     Snapshot(SnapshotReader<'a>),
     Archive(ArchiveReader<'a, T>),
+    Metrics(MetricsReader<'a>),
 }
 
 impl<T: Send> EpochReader<'_, T> {
@@ -91,6 +99,7 @@ impl<T: Send> EpochReader<'_, T> {
         match &mut self.lines {
             LineReader::Snapshot(reader) => reader.set_threads(threads),
             LineReader::Archive(reader) => reader.set_threads(threads),
+            LineReader::Metrics(_) => {}
         }
         self
     }
@@ -118,6 +127,7 @@ impl<T: Send> EpochReader<'_, T> {
         match &mut self.lines {
             LineReader::Snapshot(reader) => reader.next_lines(self.decode, each),
             LineReader::Archive(reader) => reader.next_lines(self.decode, each),
+            LineReader::Metrics(reader) => reader.next_lines(self.decode, each),
         }
     }
 
@@ -126,6 +136,7 @@ impl<T: Send> EpochReader<'_, T> {
         let mut problems = match self.lines {
             LineReader::Snapshot(reader) => reader.problems(),
             LineReader::Archive(reader) => reader.problems(),
+            LineReader::Metrics(reader) => reader.problems,
         };
         problems.retain(|problem| !self.known.contains(problem));
         problems

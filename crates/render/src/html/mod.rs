@@ -13,6 +13,7 @@ mod details;
 mod evidence;
 mod findings;
 mod head;
+mod heaps;
 mod histories;
 mod inline;
 mod logs;
@@ -206,6 +207,7 @@ fn section(page: &Page<'_>, changes: &[Changed]) -> Markup {
             (notes::exceptions(page.system))
             footer {
                 (changes::list(page, &changes))
+                (heaps::section(page.system))
                 (logs::section(page.system))
                 (notes::platform(page.system))
                 (notes::checks(page))

@@ -8,6 +8,7 @@ mod files;
 mod finding;
 mod grid;
 mod head;
+mod heaps;
 mod ledger;
 mod logs;
 mod matrix;
@@ -26,6 +27,8 @@ use std::collections::BTreeMap;
 
 pub use advice::advice;
 pub use grid::grid;
+#[doc(hidden)]
+pub use heaps::heaps;
 pub use overview::{first_screen, overview};
 pub use survey::survey;
 
@@ -79,6 +82,7 @@ fn draw_system(canvas: &mut Canvas, system: &SystemReport, report: &Report) {
     not_known::missing(canvas, &system.blind);
     not_known::unseen(canvas, &system.unseen);
     checked::exceptions(canvas, &system.exceptions);
+    heaps::draw(canvas, &system.heaps);
     logs::draw(canvas, &system.logs, &system.unknown_lines);
     platform::draw(canvas, &system.platform);
     let mut checks = system.checks.clone();

@@ -17,7 +17,7 @@ pub const NO_SUBSCRIPTIONS: &str = "subscriptions_list";
 pub struct RedactedLine {
     /// Tells which key was used, and nothing of that key.
     pub key_id: String,
-    /// [`Self::ARCHIVE`] or [`Self::SAVED`], unless the original was a snapshot.
+    /// [`Self::ARCHIVE`], [`Self::SAVED`] or `metrics`, unless the original was a snapshot.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
     /// Whether nothing says when the original was recorded.
@@ -37,6 +37,9 @@ impl RedactedLine {
     pub const ARCHIVE: &str = "archive";
     /// The original was saved replies, or output of the `nats` tool.
     pub const SAVED: &str = "saved";
+    /// The original was metrics.
+    #[doc(hidden)]
+    pub const METRICS: &str = "metrics";
 }
 
 /// Replaces the names in the lines of an epoch before they are written.

@@ -5,7 +5,8 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use crate::error::{Result, io_at};
-use crate::natscli::{go, nats_binary};
+use crate::go::go;
+use crate::natscli::nats_binary;
 use crate::process::run;
 use crate::python::python_with;
 use crate::workspace::{cache, lock, root};

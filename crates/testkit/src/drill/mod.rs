@@ -32,6 +32,8 @@ pub const TRUTH: &str = "truth.json";
 pub const RECORDING: &str = "recording";
 /// The folder with the server logs of a drill.
 pub const LOGS: &str = "logs";
+/// The folder with the history that Prometheus has of a drill, if Prometheus is installed.
+pub const METRICS: &str = "metrics";
 
 /// Long enough for the chronic flaws to show in the first epoch.
 const WARM_UP: Duration = Duration::from_secs(8);
@@ -58,6 +60,7 @@ fn perform(stage: &mut Stage, hindsight: &Path, folder: &Path) -> Result<Truth> 
     workload::start(stage)?;
     let chronic = plan.flaws.iter().map(|flaw| flaw.plant(stage)).collect::<Result<_>>()?;
     pause(WARM_UP)?;
+    let begin = Timestamp::now();
     let mut collector = collect(stage, hindsight, folder)?;
     pause(plan.onset)?;
     stage.clients.take_failures();
@@ -69,6 +72,9 @@ fn perform(stage: &mut Stage, hindsight: &Path, folder: &Path) -> Result<Truth> 
     }
     pause(end.saturating_duration_since(Instant::now()).max(AFTERMATH))?;
     collector.terminate(PATIENCE)?;
+    if let Some(monitoring) = &stage.monitoring {
+        monitoring.prometheus.save(begin, &folder.join(METRICS))?;
+    }
     Ok(Truth {
         seed: plan.seed,
         kind: plan.kind.name.to_owned(),
@@ -86,10 +92,19 @@ fn collect(stage: &Stage, hindsight: &Path, folder: &Path) -> Result<Process> {
         let urls = servers.iter().map(|server| stage.system.url(server, account));
         Ok(urls.collect::<Result<Vec<_>>>()?.join(","))
     };
+    start_collector(
+        hindsight,
+        folder,
+        &["--server", &urls("SYS")?, "--account-server", &urls("APP")?],
+    )
+}
+
+/// Records into [`RECORDING`] until the process is ended.
+pub(crate) fn start_collector(hindsight: &Path, folder: &Path, logins: &[&str]) -> Result<Process> {
     let mut command = Command::new(hindsight);
     command.env_clear().current_dir(folder);
     command.args(["collect", "--system", "prod", "--every", "5s", "--out", RECORDING]);
-    command.args(["--server", &urls("SYS")?, "--account-server", &urls("APP")?]);
+    command.args(logins);
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
     Process::spawn("hindsight collect", &mut command)
 }

@@ -15,6 +15,7 @@ use super::workload::worker;
 use crate::client::Client;
 use crate::error::Result;
 use crate::links::Wiring;
+use crate::metrics::{DEFAULT_MAX_SAMPLES, Monitoring, prometheus_binary};
 use crate::plan::{Account, User};
 use crate::system::{PATIENCE, System};
 use crate::wait::{pause, wait_until};
@@ -24,6 +25,8 @@ const SETTINGS: &str = "ping_interval: \"5s\"\nmax_connections: 200";
 pub(super) struct Stage {
     pub(super) plan: Plan,
     pub(super) clients: Clients,
+    /// `None` on a machine without Prometheus.
+    pub(super) monitoring: Option<Monitoring>,
     pub(super) system: System,
 }
 
@@ -53,7 +56,10 @@ impl Stage {
             }
             _ => {}
         }
-        Ok(Self { plan: plan.clone(), clients: Clients::new()?, system: builder.start()? })
+        let system = builder.start()?;
+        let monitor = || Monitoring::start(&system, DEFAULT_MAX_SAMPLES);
+        let monitoring = prometheus_binary().is_ok().then(monitor).transpose()?;
+        Ok(Self { plan: plan.clone(), clients: Clients::new()?, monitoring, system })
     }
 
     /// Starts an application on the main cluster.

@@ -41,7 +41,7 @@ impl Unknown {
 const TOO_EARLY: [&str; 2] = ["first_epoch", "history_short"];
 
 /// Reasons that a recording with more requests would cure.
-const NOT_ASKED: [&str; 2] = ["not_asked", "connections_selected"];
+const NOT_ASKED: [&str; 3] = ["not_asked", "connections_selected", "not_in_metrics"];
 
 /// Reasons that remain however complete the input is: only the collector times replies, no endpoint
 /// says whether a server lets anonymous clients in, and the release data has a date.

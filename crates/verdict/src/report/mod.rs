@@ -16,6 +16,7 @@ mod coverage;
 mod diagnosis;
 mod digest;
 mod finding;
+mod heap;
 mod logs;
 mod measure;
 mod overview;
@@ -57,6 +58,8 @@ pub use diagnosis::{CauseLink, Diagnosis, Precedent, Root, Trigger};
 pub use digest::digest;
 pub use digest::fingerprint;
 pub use finding::{Change, Closed, Evidence, Finding, Gap, Moment, Opened, VerdictRun};
+#[doc(hidden)]
+pub use heap::{HeapRow, HeapShare};
 pub use logs::{LineCount, LogRow, UnknownLine};
 #[doc(hidden)]
 pub use measure::LimitStep;
@@ -312,6 +315,10 @@ pub struct SystemReport {
     /// The most frequent warnings and errors in these logs that are of no known kind.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unknown_lines: Vec<UnknownLine>,
+    /// The latest heap profile of each server, the largest heap first.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub heaps: Vec<HeapRow>,
     /// What Kubernetes objects show of it; absent if the input has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub platform: Option<Platform>,

@@ -10,7 +10,7 @@ use crate::words::count;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[doc(hidden)]
 pub struct SourceCoverage {
-    /// `epochs`, `logs`, `quoted errors`, `configuration files` or `Kubernetes objects`.
+    /// `epochs`, `metrics`, `logs`, `quoted errors`, `heap profiles`, `configuration files` or `Kubernetes objects`.
     pub name: String,
     /// How much of it there is, such as `3 logs`.
     pub extent: String,
@@ -36,6 +36,11 @@ impl SourceCoverage {
             gaps: Vec::new(),
             configurations: Vec::new(),
         }
+    }
+
+    pub fn of_metrics(epochs: usize, gaps: Vec<Sentence>) -> Self {
+        let extent = count(epochs, "scrape interval", "scrape intervals");
+        Self { name: "metrics".into(), extent, gaps, ..Self::of_epochs(epochs) }
     }
 
     pub fn of_logs(logs: usize) -> Self {
@@ -71,6 +76,11 @@ impl SourceCoverage {
         }
     }
 
+    pub fn of_profiles(profiles: usize) -> Self {
+        let extent = count(profiles, "heap profile", "heap profiles");
+        Self { name: "heap profiles".into(), extent, ..Self::of_logs(0) }
+    }
+
     pub fn of_pods(pods: usize) -> Self {
         Self {
             name: "Kubernetes objects".into(),
@@ -84,6 +94,16 @@ impl SourceCoverage {
 }
 
 impl SystemReport {
+    /// Lists a source. If it is the first, its extent is also the overview.
+    #[doc(hidden)]
+    pub fn add_source(&mut self, coverage: SourceCoverage) {
+        if self.sources.is_empty() {
+            let part = Sentence::from(coverage.extent.as_str());
+            (self.overview.says, self.overview.parts) = (part.clone(), vec![part]);
+        }
+        self.sources.push(coverage);
+    }
+
     /// Whether it has evidence, and none of that shows the state of the system.
     #[doc(hidden)]
     pub fn lacks_state(&self) -> bool {

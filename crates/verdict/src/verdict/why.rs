@@ -17,6 +17,10 @@ pub enum Why {
     ReplyUnusable,
     /// A server is known, and nobody asked it.
     NotIncluded,
+    /// The metrics of a server are missing, and nothing shows that it is down.
+    NotScraped,
+    /// No metric has the data.
+    NotInMetrics,
 }
 
 impl From<Reason> for Why {
@@ -38,13 +42,16 @@ impl Why {
             Self::RequestUnanswered => Reason::ServerSilent.name(),
             Self::ReplyUnusable => "reply_unusable",
             Self::NotIncluded => "server_not_included",
+            Self::NotScraped => "server_not_scraped",
+            Self::NotInMetrics => "not_in_metrics",
         }
     }
 
     /// The reason with this name.
     pub(crate) fn by_name(name: &str) -> Option<Self> {
-        let own =
-            [Self::ReplyUnusable, Self::NotIncluded].into_iter().find(|why| why.name() == name);
+        let own = [Self::ReplyUnusable, Self::NotIncluded, Self::NotScraped, Self::NotInMetrics]
+            .into_iter()
+            .find(|why| why.name() == name);
         own.or_else(|| Reason::by_name(name).map(Self::Of))
     }
 
@@ -56,6 +63,8 @@ impl Why {
             Self::RequestUnanswered => "a server answered only some of the requests",
             Self::ReplyUnusable => "a reply was refused, lost or could not be read",
             Self::NotIncluded => "a server is not included",
+            Self::NotScraped => "the scrape of a server failed or is missing",
+            Self::NotInMetrics => "the data that the check needs is not in the metrics",
         }
     }
 
@@ -68,6 +77,12 @@ impl Why {
                 "check whether the server is overloaded; then record again with a longer --timeout"
             }
             Self::ReplyUnusable => "see `hindsight inspect` for the outcome of each request",
+            Self::NotScraped => {
+                "check the exporter of that server, and the state of its target in Prometheus"
+            }
+            Self::NotInMetrics => {
+                "add an archive of `nats audit gather`, or record with `hindsight collect`"
+            }
             Self::NotIncluded => {
                 "record all servers: over the system account, or from the monitoring port of each"
             }

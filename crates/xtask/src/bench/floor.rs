@@ -1,4 +1,4 @@
-//! Baselines for a recording: the least that reading all of it takes. They use no code of the product.
+//! Baselines for a recording or a history of metrics: the least that reading all of it takes. They use no code of the product.
 
 use std::fs;
 use std::io;

@@ -11,6 +11,7 @@ mod day;
 mod floor;
 mod input;
 mod log;
+mod metrics;
 mod pods;
 mod sql;
 mod table;
@@ -37,11 +38,17 @@ const PODS: usize = 20_000;
 #[command(after_help = "Examples:
   cargo xtask bench
   cargo xtask bench --parts day --epochs 120
+  cargo xtask bench --parts metrics --hours 8
   cargo xtask bench --parts archive,day,tenfold,sql --runs 3 --keep ../bench
   cargo xtask bench --archives --beside target/dist/hindsight")]
 pub(crate) struct Bench {
     /// What to measure
-    #[arg(long, value_enum, value_delimiter = ',', default_value = "archive,day,idle,log,pods")]
+    #[arg(
+        long,
+        value_enum,
+        value_delimiter = ',',
+        default_value = "archive,day,idle,log,pods,metrics"
+    )]
     parts: Vec<Part>,
     /// The same as `--parts archive`
     #[arg(long, conflicts_with_all = ["parts", "epochs"])]
@@ -52,6 +59,9 @@ pub(crate) struct Bench {
     /// Epochs of the day, one minute apart
     #[arg(long, default_value_t = 1440, value_parser = clap::value_parser!(u16).range(1..))]
     epochs: u16,
+    /// Hours of the history from Prometheus
+    #[arg(long, default_value_t = 24, value_parser = clap::value_parser!(u16).range(4..))]
+    hours: u16,
     /// Megabytes of the server log
     #[arg(long, default_value_t = 1000)]
     log_size: u32,
@@ -64,7 +74,7 @@ pub(crate) struct Bench {
     /// A built `hindsight` to use, instead of the release build
     #[arg(long, value_name = "FILE")]
     hindsight: Option<PathBuf>,
-    /// Also measure this `hindsight`, on the archive and on the day
+    /// Also measure this `hindsight`, in the parts `archive`, `day` and `idle`
     #[arg(long, value_name = "FILE")]
     beside: Option<PathBuf>,
     /// A built `hindsight-query` to use, instead of building it first
@@ -93,6 +103,8 @@ enum Part {
     Log,
     /// A list of 20,000 Kubernetes pods, against a tenth of it
     Pods,
+    /// A day of metrics from Prometheus, against a pass over its JSON and against a quarter of it
+    Metrics,
     /// A redacted copy of the archive, the day and the log, against their analysis
     Redact,
     /// One run over ten times as many epochs, against the day
@@ -161,6 +173,7 @@ impl Stage<'_> {
             }
             Part::Log => log::large(self.inputs, self.bench.log_size)?,
             Part::Pods => pods::list(self.inputs, PODS)?,
+            Part::Metrics => metrics::history(self.inputs, self.bench.hours.into())?,
             Part::Tenfold => day::recording(self.inputs, usize::from(epochs) * 10)?,
         };
         if runs == 0 {
@@ -172,6 +185,7 @@ impl Stage<'_> {
             Part::Formats => vec![self.formats(&input.path)?],
             Part::Log => vec![self.log(&input.path)?],
             Part::Pods => vec![self.pods()?],
+            Part::Metrics => vec![self.metrics(&input.path)?],
             Part::Redact => {
                 let archive = archives::large(self.inputs)?.path;
                 let log = log::large(self.inputs, self.bench.log_size)?.path;
@@ -198,16 +212,31 @@ impl Stage<'_> {
     }
 
     fn day(&self, day: &Path) -> Any<Vec<Taken>> {
-        let floors =
-            [("unpacking", "unpack"), ("unpacking and passing over the JSON", "pass-over")];
-        let [unpack, pass_over] = floors.map(|(name, floor)| {
-            Contender::new(name, &self.xtask, &["bench", "--floor", floor, "--of"]).arg(day)
-        });
+        let [unpack, pass_over] = self.floors(day);
         let at = format!("{}m", self.bench.epochs / 2);
         let arguments = ["show", "streams", "--quick", "--at", &at];
         let show =
             Contender::new("`hindsight show streams --quick --at …`", &self.hindsight, &arguments);
         self.against(day, [unpack, pass_over, show.arg(day)])
+    }
+
+    fn metrics(&self, history: &Path) -> Any<Vec<Taken>> {
+        let hours = usize::from(self.bench.hours);
+        let of = |slices: usize| -> Any<Contender> {
+            let name = format!("`hindsight analyze`, {slices} slices");
+            Ok(analyze(&name, &self.hindsight, &metrics::history(self.inputs, slices)?.path))
+        };
+        let [unpack, pass_over] = self.floors(history);
+        let all = [of(hours)?, unpack, pass_over, of(hours / 4)?];
+        contest::run(&all, self.bench.runs, self.outputs)
+    }
+
+    fn floors(&self, folder: &Path) -> [Contender; 2] {
+        let floors =
+            [("unpacking", "unpack"), ("unpacking and passing over the JSON", "pass-over")];
+        floors.map(|(name, floor)| {
+            Contender::new(name, &self.xtask, &["bench", "--floor", floor, "--of"]).arg(folder)
+        })
     }
 
     fn log(&self, log: &Path) -> Any<Vec<Taken>> {

@@ -1,4 +1,4 @@
-//! Analyzes kept drills, with their logs and without, and prints the score.
+//! Analyzes each view of kept drills, and prints the score.
 
 use std::error::Error;
 use std::fs;
@@ -6,11 +6,14 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use nats_hindsight_testkit::drill::{LOGS, RECORDING, TRUTH, Truth};
+use nats_hindsight_testkit::drill::{LOGS, METRICS, RECORDING, TRUTH, Truth};
 use serde_json::Value;
 
 use super::score::{Lead, Score, score};
 use crate::Outcome;
+
+/// The folders of a drill that are analyzed together.
+const VIEWS: [&[&str]; 3] = [&[RECORDING, LOGS], &[RECORDING], &[METRICS]];
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Totals {
@@ -38,6 +41,9 @@ impl Totals {
     }
 
     pub(super) fn cells(&self) -> String {
+        if *self == Self::default() {
+            return "not recorded | – | – | –".to_owned();
+        }
         let percent = 100 * self.cause_leads / self.incidents.max(1);
         let leads = format!("{} of {} ({percent} %)", self.cause_leads, self.incidents);
         let alarms =
@@ -50,11 +56,17 @@ pub(super) fn judge(hindsight: &Path, folder: &Path) -> Outcome {
     let drills = drills(folder)?;
     let mut output = io::stdout();
     let mut rows = Vec::new();
-    for inputs in [&[RECORDING, LOGS][..], &[RECORDING]] {
+    for inputs in VIEWS {
         let title = inputs.join(" and ");
         writeln!(output, "{title}:")?;
         let mut totals = Totals::default();
-        for drill in &drills {
+        let has_view = |drill: &&PathBuf| inputs.iter().all(|input| drill.join(input).is_dir());
+        let present: Vec<&PathBuf> = drills.iter().filter(has_view).collect();
+        if present.len() < drills.len() {
+            let missing = drills.len() - present.len();
+            writeln!(output, "this view is missing in {missing} of {} drills", drills.len())?;
+        }
+        for drill in present {
             let truth: Truth = serde_json::from_slice(&fs::read(drill.join(TRUTH))?)?;
             let score = score(&truth, &analyze(hindsight, drill, inputs)?["systems"][0]);
             print(&mut output, &truth, &score)?;

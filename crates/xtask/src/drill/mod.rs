@@ -14,6 +14,7 @@ use std::thread;
 
 use clap::Args;
 use nats_hindsight_testkit::drill::{self, Kind, Plan, kinds};
+use nats_hindsight_testkit::metrics::{exporter_binary, prometheus_binary};
 use nats_hindsight_testkit::{KitError, catch_interrupts, hindsight};
 
 use crate::Outcome;
@@ -26,6 +27,7 @@ use crate::Outcome;
   cargo xtask drill --judge drills
 
 A drill takes two to three minutes and needs Linux, with `unshare` and `prlimit`.
+If Prometheus is installed, its metrics are scored as one more input.
 The task fails if a drill could not be run or had no effect, not for a low score.")]
 pub(crate) struct Drill {
     /// A seed or a range, such as 100-140. Consecutive seeds go through all kinds [default: one
@@ -38,7 +40,7 @@ pub(crate) struct Drill {
     /// How many drills run at once
     #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u8).range(1..))]
     jobs: u8,
-    /// Keep the recording, logs and truth of each drill in this folder
+    /// Keep the recording, logs, metrics and truth of each drill in this folder
     #[arg(long, value_name = "DIR")]
     keep: Option<PathBuf>,
     /// Score the drills in this folder again, or one drill
@@ -65,6 +67,15 @@ impl Drill {
         let scratch = tempfile::tempdir()?;
         let folder = self.keep.as_deref().unwrap_or(scratch.path());
         fs::create_dir_all(folder)?;
+        if let Err(missing) = prometheus_binary() {
+            writeln!(io::stderr(), "the drills run without metrics, because {missing}")?;
+        } else {
+            writeln!(
+                io::stderr(),
+                "preparing the exporter; its first build takes a minute or two"
+            )?;
+            exporter_binary()?;
+        }
         catch_interrupts()?;
         let all_ran = self.record(&hindsight, folder);
         Ok(judge::judge(&hindsight, folder)? && all_ran)

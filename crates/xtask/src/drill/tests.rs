@@ -105,6 +105,11 @@ fn only_new_warnings_in_routine_runs_are_alarms() {
 }
 
 #[test]
+fn a_view_that_no_drill_has_gets_no_score() {
+    assert_eq!(Totals::default().cells(), "not recorded | – | – | –");
+}
+
+#[test]
 fn seeds_are_one_number_or_a_bounded_range() {
     assert_eq!(super::seeds("7"), Ok(7..=7));
     assert_eq!(super::seeds("7-9"), Ok(7..=9));

@@ -85,3 +85,15 @@ fn servers_mixed_under_one_pid_give_no_crash() {
         "-HINT_029 -HINT_030 -SERVER_002 -SKEW_003"
     );
 }
+
+#[test]
+fn logs_on_different_clocks_report_the_release_of_their_cluster_once() {
+    let logs = logs_of("two-killed").into_iter();
+    let report = report(
+        folder(logs.map(|(name, log)| (name + ".log", log.replace("2.15.1", "2.12.8")))),
+        &[],
+    );
+    for code in ["HINT_029", "HINT_030"] {
+        assert_eq!(finding(&report, code)["subject"]["cluster"], "prod");
+    }
+}

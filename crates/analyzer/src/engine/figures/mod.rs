@@ -35,7 +35,7 @@ use nats_hindsight_verdict::quoted::{ConsumerState, State};
 use smol_str::SmolStr;
 
 pub(super) use logged::tables_of_logs;
-pub(super) use read::Sample;
+pub(super) use read::{Sample, Server};
 pub(super) use sampler::{Sampler, shared_columns};
 
 use super::options::Extent;

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use nats_hindsight_model::decode::{DecodeCache, load};
 use nats_hindsight_model::epoch::Epoch;
+use nats_hindsight_model::heap::HeapProfile;
 use nats_hindsight_model::intake::EpochIndex;
 use nats_hindsight_model::rows::{Declared, Layout};
 use nats_hindsight_model::{JoinCache, View};
@@ -55,27 +56,29 @@ impl Sampler {
             _ if at == shown => Detail::Rows,
             _ => (at < shown).then_some(Detail::Numbers)?,
         };
-        let Some(cache) = &self.own else { return Some(Sample::of(view, detail)) };
+        let has_profile = at == shown && index.profiles().iter().any(HeapProfile::is_telling);
+        let take = if has_profile { Sample::with_holders } else { Sample::of };
+        let Some(cache) = &self.own else { return Some(take(view, detail)) };
         if at.is_multiple_of(GENERATION) {
             cache.next_generation();
         }
-        Some(decode(index, cache, detail))
+        Some(decode(index, cache, |view| take(view, detail)))
     }
 }
 
 /// The rows of an epoch that was judged earlier.
 pub(super) fn sample_again(index: &EpochIndex) -> Sample {
-    decode(index, &own_cache(), Detail::Rows)
+    decode(index, &own_cache(), |view| Sample::of(view, Detail::Rows))
 }
 
 fn own_cache() -> DecodeCache {
     DecodeCache::default().without_copies().with_layout(Layout::new(read::columns()))
 }
 
-fn decode(index: &EpochIndex, cache: &DecodeCache, detail: Detail) -> Sample {
+fn decode(index: &EpochIndex, cache: &DecodeCache, take: impl Fn(&View<'_>) -> Sample) -> Sample {
     let (epoch, _) = load(index, &|endpoint| read::ENDPOINTS.contains(endpoint), cache);
     let joins = JoinCache::with_threads(1);
-    Sample::of(&View::new(&epoch, read::ENDPOINTS, &joins), detail)
+    take(&View::new(&epoch, read::ENDPOINTS, &joins))
 }
 
 /// Whether the checks read every endpoint and every kind of row that a sample needs.

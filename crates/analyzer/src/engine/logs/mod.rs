@@ -24,7 +24,8 @@ use super::episode::Episode;
 use super::figures::tables_of_logs;
 use super::fold::Fold;
 use super::options::Extent;
-use crate::report::{EpochRow, Severity, SourceCoverage, SystemReport};
+use crate::internal::Trouble;
+use crate::report::{EpochRow, Severity, SourceCoverage, Subject, SystemReport};
 use axis::Axis;
 use rows::ReportedLines;
 use verdicts::Verdicts;
@@ -79,7 +80,13 @@ impl Source for Logs<'_> {
             groups.entry((episode.check.code, episode.subject.clone())).or_default().push(episode);
         }
         let mut all = Vec::new();
-        for ((code, subject), episodes) in groups {
+        for ((code, subject), mut episodes) in groups {
+            // Logs whose clocks cannot be compared are judged apart, and each shows the release of the cluster.
+            episodes.dedup_by(|next, kept| {
+                next.trouble() == Trouble::Release
+                    && matches!(subject, Subject::Cluster { .. })
+                    && next.summary == kept.summary
+            });
             if let Some(verdicts) = self.verdicts.get_mut(code) {
                 all.extend(verdicts.add_findings(&subject, episodes));
             }

@@ -1,7 +1,7 @@
 //! What the first line has to say of the input: known servers that are missing at the end of the
 //! recording, and large parts of the system that could not be checked.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use nats_hindsight_snapshot::Endpoint;
@@ -42,7 +42,11 @@ impl Caveat {
         let epochs: Vec<(&EpochRow, &Presence)> =
             report.epochs.iter().zip(presences.iter().map(Arc::as_ref)).take(last + 1).collect();
         let mut presence = at_end(&epochs).cloned().unwrap_or_default();
-        presence.absent.retain(|server| !is_explained(server, report));
+        let explained = explained(report);
+        presence.absent.retain(|one| {
+            let server = Subject::Server { cluster: one.cluster.clone(), server: one.seat.clone() };
+            !(matches!(one.absence, Absence::Silent | Absence::Gone) && explained.contains(&server))
+        });
         let only = report.lacks_state().then(|| {
             if report.lacks_nats() {
                 format!("Only {}: nothing here shows NATS itself", report.source_names())
@@ -63,6 +67,15 @@ impl Caveat {
         Self { pasted, ..self }
     }
 
+    /// Whether all that it says is that the input is metrics.
+    pub(super) fn is_only_about_metrics(&self) -> bool {
+        let others = Presence { lacks: Vec::new(), ..self.presence.clone() };
+        matches!(self.presence.lacks[..], [Lack::Metrics { .. }])
+            && others.is_full()
+            && self.unread.not_fetched().next().is_none()
+            && self.unread.files().is_none()
+    }
+
     /// Whether the input itself states trouble.
     pub(super) fn has_troubles(&self) -> bool {
         self.unread.troubles().is_some()
@@ -70,31 +83,37 @@ impl Caveat {
 
     /// Whether a server is missing and may be down. One that nobody asked is only not included.
     pub(super) fn misses(&self, server: &Subject) -> bool {
-        let mut absent = self.presence.absent.iter();
-        absent.any(|one| one.absence != Absence::NotIncluded && one.seat == server.short_name())
+        self.absent_as(server).any(|one| one.absence < Absence::NotScraped)
+    }
+
+    /// The missing servers of any cluster whose seat has the name of this subject.
+    fn absent_as(&self, server: &Subject) -> impl Iterator<Item = &Absent> {
+        let (all, name) = (&self.presence.absent, server.short_name());
+        let first = all.partition_point(|one| one.seat.as_str() < name);
+        all[first..].iter().take_while(move |one| one.seat == name)
     }
 
     /// Whether a finding is about the loss of a server that is missing in the last epoch of the report.
     pub(super) fn names(&self, finding: &Finding) -> bool {
         let is_there = |end: &Closed| end.moment.epoch <= self.last;
         !finding.closed.as_ref().is_some_and(is_there)
-            && self.presence.absent.iter().any(|server| is_about(finding, server))
+            && self.absent_as(&finding.subject).any(|server| is_about(finding, server))
     }
 
     /// Whether a finding is about one of the servers that hang, and so says what the caveat says.
     pub(super) fn tells(&self, finding: &Finding) -> bool {
         let is_hung = |server: &&Absent| server.absence == Absence::Hung;
         finding.is_current()
-            && self.presence.absent.iter().filter(is_hung).any(|one| is_about(finding, one))
+            && self.absent_as(&finding.subject).filter(is_hung).any(|one| is_about(finding, one))
     }
 
     /// The caveat in whole sentences, without the servers in `said`.
     pub(crate) fn sentences(&self, said: &[&Subject]) -> Sentence {
         let Presence { absent, unnamed, clusters, ports, lacks, .. } = &self.presence;
         // Raft groups know a server by its name alone.
-        let is_said = |server: &Absent| said.iter().any(|it| server.seat == it.short_name());
+        let said: BTreeSet<&str> = said.iter().map(|it| it.short_name()).collect();
         let mut groups: BTreeMap<Absence, Vec<&str>> = BTreeMap::new();
-        for server in absent.iter().filter(|server| !is_said(server)) {
+        for server in absent.iter().filter(|server| !said.contains(server.seat.as_str())) {
             groups.entry(server.absence).or_default().push(&server.seat);
         }
         // Where only some of them have a name, one sentence counts them all.
@@ -118,6 +137,7 @@ impl Caveat {
         all.extend(lacks.iter().filter_map(|lack| self.lacking(lack)));
         all.extend(self.only.as_deref().map(Sentence::from));
         all.splice(0..0, self.unread.troubles());
+        all.extend(self.unread.not_fetched());
         all.extend(self.unread.files());
         all.iter().fold(Sentence::default(), |text, next| joined(text, &next.clone().text(".")))
     }
@@ -197,6 +217,12 @@ impl Caveat {
             Lack::Jsz(names) => not_checked("JetStream was", names, "JSZ is missing"),
             Lack::Streams(names) => not_checked("Streams were", names, "no JSZ lists them"),
             Lack::OtherStreams => "Other streams were not checked: no JSZ lists them all".into(),
+            Lack::Metrics { without_streams: false } => {
+                "Only part of the checks could run on metrics".into()
+            }
+            Lack::Metrics { without_streams: true } => {
+                "Only part of the checks could run on metrics, in which streams are missing".into()
+            }
             Lack::Verdicts { .. } => "Most checks had too little data".into(),
         })
     }
@@ -222,22 +248,22 @@ fn at_end<'a>(epochs: &[(&EpochRow, &'a Presence)]) -> Option<&'a Presence> {
     Some(full.map_or(presence, |(_, other)| other))
 }
 
-/// Whether a server that left is no loss: another took its place, it was scaled in, or the configuration accepts it.
-fn is_explained(server: &Absent, report: &SystemReport) -> bool {
-    let is_replaced = |finding: &Finding| {
+/// The servers that are no loss if they left: they were replaced or scaled in, or the configuration accepts it.
+fn explained(report: &SystemReport) -> BTreeSet<&Subject> {
+    let is_replaced = |finding: &&Finding| {
         finding.is_current()
-            && is_about(finding, server)
+            && finding.trouble == Trouble::ServerDown
             && (finding.claim.circumstances().kind == "replaced"
                 || finding.root_cause.as_ref().is_some_and(|root| root.kind == Trouble::ScaleIn))
     };
-    let is_accepted = |one: &Exception| {
-        is(&one.subject, server)
+    let is_accepted = |one: &&Exception| {
+        matches!(one.subject, Subject::Server { .. })
             && Rules::default()
                 .find(one.code)
                 .is_ok_and(|check| check.profile().trouble == Trouble::ServerDown)
     };
-    matches!(server.absence, Absence::Silent | Absence::Gone)
-        && (report.findings.iter().any(is_replaced) || report.exceptions.iter().any(is_accepted))
+    let replaced = report.findings.iter().filter(is_replaced).map(|it| &it.subject);
+    replaced.chain(report.exceptions.iter().filter(is_accepted).map(|it| &it.subject)).collect()
 }
 
 fn is_about(finding: &Finding, server: &Absent) -> bool {
@@ -261,6 +287,7 @@ fn missing(absence: Absence, names: &[&str]) -> Sentence {
         Absence::Offline => format!(" {are} missing, though the meta group still lists {it}"),
         Absence::Gone => format!(" {are} missing, and no peer lists {it} any more"),
         Absence::Unusable => " could not be checked: no reply is usable".to_owned(),
+        Absence::NotScraped => " could not be checked: the scrape failed or is missing".to_owned(),
         Absence::NotIncluded => format!(" {are} not included"),
     };
     list(names).text(&rest)

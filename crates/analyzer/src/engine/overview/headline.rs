@@ -164,6 +164,13 @@ fn without_findings(report: &SystemReport, of_input: &Caveat) -> Sentence {
         }
         .into();
     }
+    if of_input.is_only_about_metrics()
+        && are_mild(&report.findings)
+        && report.unproven.is_empty()
+        && report.checks.iter().any(|check| check.ok > 0)
+    {
+        return "Those checks gave no warning.".into();
+    }
     if of_input.judged.is_empty() || !report.findings.is_empty() || !report.unproven.is_empty() {
         return Sentence::default();
     }

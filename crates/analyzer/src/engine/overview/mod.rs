@@ -7,7 +7,7 @@
 //! | `advice` | folds what could be better into a few rows, each with its gain |
 //! | `told`, `chain`, `since`, `impact` | make the clauses, the times and the impact of an event |
 //! | `story`, `sentence`, `news`, `plan`, `good` | tell the worst event with its steps, or what looks good |
-//! | `headline`, `caveat`, `pasted`, `unread`, `not_seen`, `logs`, `timeless`, `range`, `skipped`, `readiness`, `totals` | say what to know first, and what the input lacks |
+//! | `headline`, `caveat`, `pasted`, `unread`, `not_seen`, `logs`, `heaps`, `timeless`, `range`, `skipped`, `readiness`, `totals` | say what to know first, and what the input lacks |
 
 mod advice;
 mod caveat;
@@ -15,6 +15,7 @@ mod chain;
 mod events;
 mod good;
 mod headline;
+mod heaps;
 mod histories;
 mod impact;
 mod logs;
@@ -63,6 +64,7 @@ pub(super) fn complete(report: &mut SystemReport, caveat: &Caveat, passed: &Pass
     let notes = readiness::notes(report, &events);
     report.diagnosis.root = news::root(&events);
     (report.story, report.headline) = (story, headline);
+    heaps::tell(report);
     skipped::limit_headline(report);
     range::limit_headline(report);
     readiness::lead_headline(report, notes);

@@ -28,9 +28,10 @@ pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence>
         all.push("the input shows one moment, so restarts and growth cannot be seen".into());
     }
     let silent = servers(report, Why::SILENT, " did not answer");
+    let unscraped = servers(report, Why::NotScraped, " could not be scraped");
     let incomplete =
         report.epochs.iter().filter(|it| !it.complete && covers(report, it.index)).count();
-    if silent.is_none() && incomplete > 0 {
+    if silent.is_none() && unscraped.is_none() && incomplete > 0 {
         all.push(match report.epochs.len() {
             1 => "some replies are missing".into(),
             epochs => format!("replies are missing in {incomplete} of {epochs} epochs").into(),
@@ -39,13 +40,17 @@ pub(super) fn not_seen(report: &SystemReport, has_answer: bool) -> Vec<Sentence>
     // With one epoch, the headline has named them.
     if report.epochs.len() > 1 {
         all.extend(silent);
+        all.extend(unscraped);
         all.extend(servers(report, Why::NotIncluded, " was not included"));
     }
     all.extend(longest_pause(report));
     if !has_answer {
         all.extend(gap_at_end(report));
         all.extend(unproven_logins(report));
-        let unasked = report.blind.iter().filter(|blind| blind.was_not_asked());
+        let unasked = report
+            .blind
+            .iter()
+            .filter(|blind| blind.was_not_asked() && blind.reason != Why::NotInMetrics.name());
         if unasked.flat_map(|blind| &blind.checks).collect::<BTreeSet<_>>().len() >= UNASKED {
             all.push("not all monitoring endpoints were recorded; see `hindsight inspect`".into());
         }
@@ -91,7 +96,10 @@ fn longest_pause(report: &SystemReport) -> Option<Sentence> {
 fn gap_at_end(report: &SystemReport) -> Option<Sentence> {
     let last = report.epochs.len().checked_sub(1)?;
     let is_server = |blind: &BlindSpot| {
-        blind.by.is_some() && [Why::SILENT.text(), Why::NotIncluded.text()].contains(&&*blind.text)
+        blind.by.is_some()
+            && [Why::SILENT, Why::NotIncluded, Why::NotScraped]
+                .map(Why::text)
+                .contains(&&*blind.text)
     };
     let blind = report.blind.iter().find(|blind| {
         let is_at_end = blind.epochs.last().is_some_and(|[_, to]| *to == last);

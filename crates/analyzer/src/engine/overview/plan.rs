@@ -14,7 +14,7 @@ use crate::report::{
 };
 
 /// Most steps.
-const STEPS: usize = 3;
+pub(super) const STEPS: usize = 3;
 
 /// `events` are in the order of the report.
 pub(super) fn steps(report: &SystemReport, events: &[Told<'_>], caveat: &Caveat) -> Vec<Step> {

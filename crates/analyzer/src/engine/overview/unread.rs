@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use nats_hindsight_model::intake::{FileState, Intake, REPORTED_TROUBLE};
+use nats_hindsight_model::intake::{FileState, Intake, NOT_FETCHED, REPORTED_TROUBLE};
 
 use crate::report::{Input, Sentence};
 use crate::words::count;
@@ -17,6 +17,8 @@ pub(crate) struct Unread {
     not_read: usize,
     partly_read: usize,
     troubles: BTreeSet<String>,
+    /// The times for which metrics were asked for and not fetched.
+    not_fetched: BTreeSet<String>,
 }
 
 impl Unread {
@@ -25,9 +27,12 @@ impl Unread {
         let files = || inputs.iter().flat_map(Input::files);
         let with = |state| files().filter(|file| file.outcome.state == state).count();
         let troubles = intake.problems.iter().filter(|problem| problem.kind == REPORTED_TROUBLE);
+        let gaps = || intake.problems.iter().filter(|problem| problem.kind == NOT_FETCHED);
         Self {
             not_read: with(FileState::NotRead),
-            partly_read: with(FileState::PartlyRead),
+            // A captures file with gaps has that state, and its problem says more.
+            partly_read: with(FileState::PartlyRead).saturating_sub(gaps().count()),
+            not_fetched: gaps().map(|problem| problem.text.clone()).collect(),
             troubles: troubles.map(|problem| problem.text.clone()).collect(),
         }
     }
@@ -47,6 +52,8 @@ impl Unread {
     pub(super) fn step(&self) -> Option<&str> {
         if let Some(step) = self.troubles.iter().find_map(|text| split(text).1) {
             Some(step)
+        } else if !self.not_fetched.is_empty() {
+            Some("run `hindsight collect --prometheus` for the missing time into the same folder")
         } else if self.not_read > 0 {
             Some("send the files that could not be read again; `hindsight inspect` lists them")
         } else if self.partly_read > 0 {
@@ -56,6 +63,11 @@ impl Unread {
         } else {
             Some("follow up on the errors that the input reports")
         }
+    }
+
+    /// The times that were not fetched. The problems of the report have those of further folders.
+    pub(super) fn not_fetched(&self) -> impl Iterator<Item = Sentence> {
+        self.not_fetched.iter().take(TROUBLES).map(|text| Sentence::from(text.as_str()))
     }
 
     /// How many files with evidence were not read.

@@ -40,6 +40,8 @@ pub(crate) enum Absence {
     Gone,
     /// Its replies were refused, lost or unreadable.
     Unusable,
+    /// Its metrics are missing, and nothing shows that it is down.
+    NotScraped,
     /// Nobody asked it.
     NotIncluded,
 }
@@ -58,6 +60,7 @@ impl Absence {
         match self {
             Self::Hung | Self::Silent | Self::Unreachable | Self::Offline => Why::SILENT,
             Self::Unusable => Why::ReplyUnusable,
+            Self::NotScraped => Why::NotScraped,
             Self::Gone | Self::NotIncluded => Why::NotIncluded,
         }
     }
@@ -107,6 +110,7 @@ fn absence(replies: &Replies, census: &Census, cluster: &Cluster, member: &Membe
         _ if !replies.whole || outcomes.ok.or(outcomes.unusable).count() > 0 => Absence::Unusable,
         _ if departed && census.was_gathered() => Absence::Silent,
         _ if departed => Absence::Gone,
+        _ if replies.are_metrics && member.last_seen.is_some() => Absence::NotScraped,
         _ => Absence::NotIncluded,
     }
 }
@@ -161,11 +165,11 @@ pub(super) fn unnamed(census: &Census, clusters: &Clusters, absent: &[Absent]) -
 
 /// Clusters that gateways lead to, and of which no server is known.
 pub(super) fn clusters(replies: &Replies, census: &Census, absent: &[Absent]) -> Vec<SmolStr> {
-    let is_known = |name: &&SmolStr| {
-        census.servers.values().any(|server| server.cluster_name() == *name)
-            || absent.iter().any(|server| server.cluster == **name)
-    };
-    replies.gateways.iter().filter(|name| !is_known(name)).cloned().collect()
+    let mut known: BTreeSet<&str> = absent.iter().map(|server| server.cluster.as_str()).collect();
+    for server in census.servers.values() {
+        known.insert(server.cluster_name());
+    }
+    replies.gateways.iter().filter(|name| !known.contains(name.as_str())).cloned().collect()
 }
 
 /// Monitoring ports that failed, and whose servers are not known.

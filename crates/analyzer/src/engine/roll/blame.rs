@@ -14,8 +14,30 @@ use crate::verdict::{Reason, Why};
 const NOT_ASKED: Why = Why::Of(Reason::NotAsked);
 
 /// If several servers hide an answer, the first of these reasons that applies to one of them counts.
-const RANKS: [Why; 5] =
-    [Why::SILENT, Why::RequestUnanswered, Why::ReplyUnusable, Why::NotIncluded, NOT_ASKED];
+const RANKS: [Why; 6] = [
+    Why::SILENT,
+    Why::RequestUnanswered,
+    Why::ReplyUnusable,
+    Why::NotScraped,
+    Why::NotIncluded,
+    NOT_ASKED,
+];
+
+/// In an epoch of metrics, these mean that no metric has the data. Their own cures are about the collector.
+const NOT_EXPORTED: [Reason; 12] = [
+    Reason::NotAsked,
+    Reason::FieldUnseen,
+    Reason::SettingsUnseen,
+    Reason::VersionUnseen,
+    Reason::ClockUnseen,
+    Reason::ClockUntimed,
+    Reason::ConnectionsIncomplete,
+    Reason::ConnectionsSelected,
+    Reason::LoginUnproven,
+    Reason::NotMeasured,
+    Reason::MembershipUnknown,
+    Reason::FacetUnseen,
+];
 
 /// Corrects the reasons of one check in one epoch.
 pub(crate) struct Blame<'a> {
@@ -24,13 +46,22 @@ pub(crate) struct Blame<'a> {
     endpoints: Endpoints,
     /// The reason for a verdict that names no server.
     of_any: OnceCell<Why>,
+    /// The reason for all servers that the roll call does not know.
+    of_strangers: OnceCell<Why>,
     /// The last list of servers and its result. Thousands of streams may share one.
     last: Option<(Vec<Subject>, Why, Vec<Subject>)>,
 }
 
 impl<'a> Blame<'a> {
     pub(crate) fn new(roll: &'a RollCall, check: &'static Check) -> Self {
-        Self { roll, check, endpoints: check.endpoints(), of_any: OnceCell::new(), last: None }
+        Self {
+            roll,
+            check,
+            endpoints: check.endpoints(),
+            of_any: OnceCell::new(),
+            of_strangers: OnceCell::new(),
+            last: None,
+        }
     }
 
     /// The reason to report. Servers to which it does not apply are removed from `hides`.
@@ -40,6 +71,15 @@ impl<'a> Blame<'a> {
         subject: &Subject,
         hides: &mut Vec<Subject>,
     ) -> Why {
+        match self.by_requests(reason, subject, hides) {
+            why if !self.roll.replies.are_metrics => why,
+            Why::Of(reason) if NOT_EXPORTED.contains(&reason) => Why::NotInMetrics,
+            Why::ReplyUnusable => Why::NotInMetrics,
+            why => why,
+        }
+    }
+
+    fn by_requests(&mut self, reason: Reason, subject: &Subject, hides: &mut Vec<Subject>) -> Why {
         if !matches!(reason, Reason::ServerSilent | Reason::NoPeer) {
             return reason.into();
         }
@@ -79,12 +119,13 @@ impl<'a> Blame<'a> {
         let seats = &self.roll.seats[self.roll.seats.partition_point(|(seat, ..)| seat < name)..];
         let answering = seats.iter().take_while(|(seat, ..)| seat == name);
         let answering = answering.map(|(_, cluster, id)| (cluster, self.of_answering(id)));
-        let absent = self.roll.absent.iter().filter(|one| one.seat == *name || one.name == *name);
+        let absent = self.roll.absent_by_name.get(name).into_iter().flatten();
+        let absent = absent.map(|at| &self.roll.absent[*at]);
         let all: Vec<(&SmolStr, Why)> =
             answering.chain(absent.map(|one| (&one.cluster, one.absence.why()))).collect();
         first(all.iter().filter(|(of, _)| *of == cluster).map(|(_, why)| *why))
             .or_else(|| first(all.iter().map(|(_, why)| *why)))
-            .unwrap_or_else(|| self.of_stranger())
+            .unwrap_or_else(|| *self.of_strangers.get_or_init(|| self.of_stranger()))
     }
 
     /// A server that only a stream or a service names.

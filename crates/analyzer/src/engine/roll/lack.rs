@@ -34,6 +34,11 @@ pub(crate) enum Lack {
     Streams(Vec<SmolStr>),
     /// The same, but the JetStream API told of some streams.
     OtherStreams,
+    /// The epoch is made of metrics, which have only a part of the columns.
+    Metrics {
+        /// Whether a server with JetStream has no metrics of its streams.
+        without_streams: bool,
+    },
     /// Most verdicts are missing.
     Verdicts { missing: usize, all: usize },
 }
@@ -43,6 +48,15 @@ pub(super) fn find(replies: &Replies, view: &View<'_>, checks: &[&'static Check]
     let groups = checks.iter().flat_map(|check| check.required);
     let needed: Endpoints = groups.filter(|group| group.len() == 1).flat_map(|g| *g).collect();
     let members = || replies.servers.values().filter(|server| server.is_member);
+    if replies.are_metrics {
+        let lacks_jsz =
+            |server: &Answering| server.jetstream && !server.answered.contains(&Endpoint::JSZ);
+        let without_streams =
+            members().any(lacks_jsz) || !view.servers_without_streams().is_empty();
+        let rest =
+            Lack::Metrics { without_streams: without_streams && needed.contains(&Endpoint::JSZ) };
+        return without_jetstream(replies, view).into_iter().chain([rest]).collect();
+    }
     if members().next().is_none() {
         let has_account = !replies.servers.is_empty() || view.services().next().is_some();
         let is_needed = needed.contains(&Endpoint::VARZ) || needed.contains(&Endpoint::JSZ);
@@ -52,12 +66,8 @@ pub(super) fn find(replies: &Replies, view: &View<'_>, checks: &[&'static Check]
     let basic = Endpoints::of(&BASIC).and(needed);
     let has_api_streams = view.jsz().iter().any(|record| record.from_api);
     if basic.count() > 2 && basic.without(answered).count() * 2 > basic.count() {
-        let disabled = view
-            .rows::<JetStream>()
-            .filter(|(_, _, row)| row.get(jetstream::DISABLED).unwrap_or(false));
-        let disabled = names(disabled.filter_map(|(id, ..)| replies.servers.get(id)));
         let rest = Lack::AllBut(if has_api_streams { Vec::new() } else { endpoints_in(view) });
-        return disabled.map(Lack::JetStream).into_iter().chain([rest]).collect();
+        return without_jetstream(replies, view).into_iter().chain([rest]).collect();
     }
     let without = |endpoint: Endpoint, applies: fn(&Answering) -> bool| {
         let lacks = |server: &&Answering| applies(server) && !server.answered.contains(&endpoint);
@@ -70,6 +80,14 @@ pub(super) fn find(replies: &Replies, view: &View<'_>, checks: &[&'static Check]
     let streams = names(unlisted.filter(|_| needed.contains(&Endpoint::JSZ))).map(Lack::Streams);
     let streams = streams.map(|lack| if has_api_streams { Lack::OtherStreams } else { lack });
     [varz, jsz, streams].into_iter().flatten().collect()
+}
+
+fn without_jetstream(replies: &Replies, view: &View<'_>) -> Option<Lack> {
+    let disabled = view
+        .rows::<JetStream>()
+        .filter(|(_, _, row)| row.get(jetstream::DISABLED).unwrap_or(false));
+    let disabled = names(disabled.filter_map(|(id, ..)| replies.servers.get(id)));
+    disabled.map(Lack::JetStream)
 }
 
 /// The endpoints that the input has replies of. A reply that was derived from another one is not in the input.

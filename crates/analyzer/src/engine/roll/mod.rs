@@ -14,6 +14,8 @@ mod blame;
 mod lack;
 mod replies;
 
+use std::collections::BTreeMap;
+
 use nats_hindsight_model::census::Census;
 use nats_hindsight_model::clusters::Clusters;
 use smol_str::SmolStr;
@@ -30,6 +32,8 @@ pub(crate) struct RollCall {
     /// Seats and names of the servers that answered, with cluster and id, in order.
     seats: Vec<(SmolStr, SmolStr, SmolStr)>,
     absent: Vec<Absent>,
+    /// Positions in `absent`, by seat and by name.
+    absent_by_name: BTreeMap<SmolStr, Vec<usize>>,
     presence: Presence,
     was_gathered: bool,
 }
@@ -39,7 +43,7 @@ pub(crate) struct RollCall {
 pub(crate) struct Presence {
     /// Number of servers that answered.
     pub(super) checked: usize,
-    /// Servers of this system without a reply.
+    /// Servers of this system without a reply, ordered by seat.
     pub(super) absent: Vec<Absent>,
     /// Number of further servers that VARZ counts as peers, and that nothing names.
     pub(super) unnamed: usize,
@@ -82,7 +86,15 @@ impl RollCall {
         }
         presence.ports = absent::ports(census, clusters);
         let seats = seats(&replies, clusters);
-        Self { replies, seats, absent, presence, was_gathered: census.was_gathered() }
+        let absent_by_name = by_name(&absent);
+        Self {
+            replies,
+            seats,
+            absent,
+            absent_by_name,
+            presence,
+            was_gathered: census.was_gathered(),
+        }
     }
 
     pub(super) fn into_presence(self) -> Presence {
@@ -101,6 +113,17 @@ fn seats(replies: &Replies, clusters: &Clusters) -> Vec<(SmolStr, SmolStr, SmolS
     all.extend(named.map(|(id, one)| (one.name.clone(), one.cluster.clone(), id.clone())));
     all.sort_unstable();
     all.dedup();
+    all
+}
+
+fn by_name(absent: &[Absent]) -> BTreeMap<SmolStr, Vec<usize>> {
+    let mut all: BTreeMap<SmolStr, Vec<usize>> = BTreeMap::new();
+    for (at, server) in absent.iter().enumerate() {
+        all.entry(server.seat.clone()).or_default().push(at);
+        if server.name != server.seat {
+            all.entry(server.name.clone()).or_default().push(at);
+        }
+    }
     all
 }
 

@@ -17,6 +17,7 @@ use crate::check::Check;
 
 /// What an epoch records of servers, without the content of their replies.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub(crate) struct Replies {
     /// The servers that answered, by id.
     pub(super) servers: BTreeMap<SmolStr, Answering>,
@@ -35,6 +36,7 @@ pub(crate) struct Replies {
     pub(super) pinged: bool,
     pub(super) whole: bool,
     pub(super) interrupted: bool,
+    pub(super) are_metrics: bool,
 }
 
 /// A server that answered.
@@ -61,9 +63,14 @@ pub(super) struct Outcomes {
 
 impl Replies {
     /// `view` shows what any of the `checks` declares.
-    pub(crate) fn of(epoch: &Epoch, view: &View<'_>, checks: &[&'static Check]) -> Self {
+    pub(crate) fn of(
+        epoch: &Epoch,
+        view: &View<'_>,
+        checks: &[&'static Check],
+        are_metrics: bool,
+    ) -> Self {
         let interrupted = epoch.end.as_ref().is_none_or(|end| end.interrupted);
-        let mut replies = Self { whole: epoch.whole, interrupted, ..Self::default() };
+        let mut replies = Self { whole: epoch.whole, interrupted, are_metrics, ..Self::default() };
         epoch.sightings.iter().for_each(|sighting| replies.add_sighting(sighting));
         let of_servers = |capture: &&CaptureLine| {
             !Endpoint::VERBS.contains(&capture.endpoint) && capture.endpoint != Endpoint::EVENTS

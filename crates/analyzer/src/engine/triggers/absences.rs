@@ -24,6 +24,8 @@ pub(super) struct Absences {
     ended_cuts: Vec<Cut>,
     /// New processes under new names.
     pub(super) joined: Vec<(Subject, Period)>,
+    /// Whether a collector recorded the track.
+    pub(super) is_recorded: bool,
 }
 
 struct Known {
@@ -65,6 +67,12 @@ impl Absences {
         self.ended.iter().chain(self.known.values().filter_map(|known| known.away.as_ref()))
     }
 
+    /// How many servers of a cluster answered at or after a time.
+    pub(super) fn servers_since(&self, cluster: &Subject, time_ms: i64) -> usize {
+        let since = self.known.values().filter(|it| it.seen_ms >= time_ms);
+        since.filter(|it| it.server.subject.cluster().as_ref() == Some(cluster)).count()
+    }
+
     pub(super) fn cuts(&self) -> impl Iterator<Item = &Cut> {
         self.ended_cuts.iter().chain(self.cuts.values()).filter(|cut| cut.epochs >= CUT_EPOCHS)
     }
@@ -78,6 +86,7 @@ impl Absences {
     }
 
     pub(super) fn add(&mut self, contacts: &Contacts, interval: Period) {
+        self.is_recorded |= contacts.is_recorded;
         let mut clusters: BTreeMap<Option<Subject>, Vec<(&SmolStr, &Server)>> = BTreeMap::new();
         for (name, server) in &contacts.servers {
             clusters.entry(server.subject.cluster()).or_default().push((name, server));

@@ -31,6 +31,8 @@ struct Position {
     /// Unprocessed messages and outstanding acks.
     backlog: u64,
     has_client: bool,
+    /// Whether a push subscriber would show.
+    shows_subscriber: bool,
 }
 
 struct Consumer {
@@ -39,6 +41,8 @@ struct Consumer {
     seen_ms: i64,
     /// Whether it was ever seen with a client or acknowledging.
     has_worked: bool,
+    /// Whether a client was ever visible, so that its absence would be.
+    had_client: bool,
     held: Option<Period>,
     rise: Option<Box<Rise>>,
 }
@@ -61,7 +65,9 @@ impl Position {
             last_ack: facts.get(consumer::ACKED_AT),
             outstanding,
             backlog: facts.get(consumer::PENDING)?.saturating_add(outstanding),
-            has_client: facts.get(consumer::WAITING)? > 0 || facts.get(consumer::PUSH_BOUND)?,
+            has_client: facts.get(consumer::WAITING)? > 0
+                || facts.get(consumer::PUSH_BOUND) == Some(true),
+            shows_subscriber: facts.get(consumer::PUSH_BOUND).is_some(),
         })
     }
 }
@@ -92,6 +98,7 @@ impl Backlogs {
                         position: now,
                         seen_ms: interval.by,
                         has_worked: now.has_client,
+                        had_client: now.has_client,
                         held,
                         rise: None,
                     },
@@ -151,7 +158,11 @@ impl Consumer {
     fn follow(&mut self, now: Position, facts: &Facts, period: Period) -> Option<Trigger> {
         let before = std::mem::replace(&mut self.position, now);
         self.seen_ms = period.by;
-        let has_acked = now.floor > before.floor || now.last_ack > before.last_ack;
+        self.had_client |= now.has_client;
+        // A time that was computed from an age wavers, so an ack from before the last look is not new.
+        let is_recent = now.last_ack.is_some_and(|time| time.as_millisecond() > period.after);
+        let has_acked = now.floor > before.floor
+            || (now.last_ack > before.last_ack && (now.shows_subscriber || is_recent));
         if self.rise.is_none() && self.has_worked && now.backlog > before.backlog.saturating_add(1)
         {
             self.rise = Some(Box::new(Rise {
@@ -174,7 +185,7 @@ impl Consumer {
             } else if is_at_limit || now.outstanding > rise.base.outstanding.saturating_add(GROWTH)
             {
                 Trouble::ConsumerStalled
-            } else if now.has_client {
+            } else if now.has_client || !(now.shows_subscriber || self.had_client) {
                 Trouble::ConsumerBacklog
             } else {
                 Trouble::NoClient

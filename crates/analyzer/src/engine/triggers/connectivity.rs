@@ -1,11 +1,10 @@
 //! Decides, once for all findings, whether a server was hung or isolated, or one link was cut. That a server is
 //! down is a finding, and needs no trigger.
 
-use std::collections::BTreeMap;
-
 use nats_hindsight_model::logs::{Kind, Scene, Server};
 
 use super::absences::{Absence, Absences};
+use super::by_subject::BySubject;
 use super::{Trigger, majority};
 use crate::engine::episode::{Episode, Period};
 use crate::internal::{Relation, Trouble};
@@ -20,6 +19,21 @@ const WAKES_MS: i64 = 8_000;
 
 const ROUTES: &str = "nats server report routes --cluster={cluster}";
 
+/// The triggers so far, and the times that they explain for each server.
+struct Decided {
+    triggers: Vec<Trigger>,
+    periods: BySubject<Period>,
+}
+
+impl Decided {
+    fn extend(&mut self, triggers: impl IntoIterator<Item = Trigger>) {
+        for trigger in triggers {
+            self.periods.extend(trigger.subjects.iter().map(|it| (it, trigger.period)));
+            self.triggers.push(trigger);
+        }
+    }
+}
+
 pub(super) fn decide(
     tracks: &[&Absences],
     others: &[Trigger],
@@ -27,29 +41,29 @@ pub(super) fn decide(
     episodes: &mut Vec<Episode>,
 ) -> Vec<Trigger> {
     let recorded = tracks.iter().flat_map(|track| track.cuts());
-    let mut all: Vec<Trigger> =
-        recorded.map(|cut| link_cut(cut.ends.clone(), cut.period)).collect();
+    let mut all = Decided { triggers: Vec::new(), periods: BySubject::new([]) };
+    all.extend(recorded.map(|cut| link_cut(cut.ends.clone(), cut.period)));
     all.extend(logged_cuts(scene, episodes));
     // Each end logs that the other is unreachable, which the rest of the cluster contradicts.
     episodes.retain(|it| {
-        !(it.span.is_exact() && is_unresponsive(it) && covers(&all, &it.subject, it.period()))
+        !(it.span.is_exact() && is_unresponsive(it) && all.periods.covers(&it.subject, it.period()))
     });
     let mut hidden = majority::out_of_sight(tracks, scene, episodes);
-    let is_open = |all: &[Trigger], server: &Subject, period: Period| {
-        !covers(all, server, period)
-            && !hidden.iter().any(|(it, when)| it == server && when.overlaps(period))
+    let is_open = |all: &Decided, server: &Subject, period: Period| {
+        !all.periods.covers(server, period) && !hidden.covers(server, period)
     };
     for track in tracks {
         let lone: Vec<&Absence> = track.all().filter(|it| it.was_alone).collect();
         for alone in &lone {
             all.extend(majority::alone(alone, track, scene, episodes));
         }
+        let own = of_servers(episodes);
         for away in track.all().filter(|it| it.was_missed && !it.is_restart() && !it.said_farewell)
         {
             // Seen from a server that is alone, everybody else is away.
             let is_majority = lone.iter().any(|it| it.period.overlaps(away.period));
             if !is_majority && is_open(&all, &away.before.subject, away.period) {
-                all.extend(of_absence(away, scene, episodes));
+                all.extend(of_absence(away, scene, own.of(&away.before.subject)));
             }
         }
     }
@@ -61,45 +75,57 @@ pub(super) fn decide(
             );
         }
     }
+    let (own, of_raft) = (of_servers(episodes), of_raft_peers(episodes));
     for elections in others.iter().filter(|it| it.trouble == Trouble::Elections) {
         // A leader that was told to step down stays in contact.
         let (server, period) = (&elections.subjects[0], elections.period);
-        let misses = |it: &Episode| {
+        let misses = |it: &&Episode| {
             it.trouble() == Trouble::ReplicaOffline
                 && it.period().overlaps(period)
                 && it.circumstances().related_by(Relation::MissingPeer).any(|peer| peer == server)
         };
-        if episodes.iter().any(misses)
-            && !covers(&all, server, period)
-            && !episodes.iter().any(|it| is_down(it, server, period))
+        if of_raft.of(server).iter().any(misses)
+            && !all.periods.covers(server, period)
+            && !own.of(server).iter().any(|it| is_down(it, server, period))
         {
-            all.push(unreachable(server, period));
+            all.extend([unreachable(server, period)]);
         }
     }
+    let mut all = all.triggers;
     for trigger in &mut all {
-        backdate(trigger, episodes);
+        backdate(trigger, &of_raft);
     }
     for cut in all.iter().filter(|it| it.trouble == Trouble::LinkCut) {
-        hidden.extend(cut.subjects.iter().map(|end| (end.clone(), cut.period)));
+        hidden.extend(cut.subjects.iter().map(|end| (end, cut.period)));
     }
     majority::hide_assets(&hidden, episodes);
     all
 }
 
-/// Raft peers miss a server, and it misses them, long before its routes close.
-fn backdate(trigger: &mut Trigger, episodes: &[Episode]) {
-    let lead = trigger.period.began() - COMPLAINS_MS..=trigger.period.by;
-    for episode in episodes.iter().filter(|it| {
+/// The episodes in which a server is down or has stale connections.
+fn of_servers(episodes: &[Episode]) -> BySubject<&Episode> {
+    let counts =
+        |it: &&Episode| matches!(it.trouble(), Trouble::ServerDown | Trouble::StaleConnection);
+    BySubject::new(episodes.iter().filter(counts).map(|it| (&it.subject, it)))
+}
+
+/// The episodes in which a Raft group lacks a member or a leader, by their subject and by each missing peer.
+fn of_raft_peers(episodes: &[Episode]) -> BySubject<&Episode> {
+    let of_raft = episodes.iter().filter(|it| {
         matches!(it.trouble(), Trouble::ReplicaOffline | Trouble::NoLeader | Trouble::NoMetaLeader)
-    }) {
+    });
+    BySubject::new(of_raft.flat_map(|it| {
+        let peers = it.circumstances().related_by(Relation::MissingPeer);
+        peers.chain([&it.subject]).map(move |peer| (peer, it))
+    }))
+}
+
+/// Raft peers miss a server, and it misses them, long before its routes close.
+fn backdate(trigger: &mut Trigger, of_raft: &BySubject<&Episode>) {
+    let lead = trigger.period.began() - COMPLAINS_MS..=trigger.period.by;
+    for episode in trigger.subjects.iter().flat_map(|server| of_raft.of(server)) {
         let period = episode.period();
-        if lead.contains(&period.began())
-            && episode
-                .circumstances()
-                .related_by(Relation::MissingPeer)
-                .chain([&episode.subject])
-                .any(|peer| trigger.subjects.contains(peer))
-        {
+        if lead.contains(&period.began()) {
             trigger.period = Period {
                 after: trigger.period.after.min(period.began() - 1),
                 by: trigger.period.by.min(period.by),
@@ -109,13 +135,13 @@ fn backdate(trigger: &mut Trigger, episodes: &[Episode]) {
     }
 }
 
-fn of_absence(away: &Absence, scene: Option<&Scene>, episodes: &[Episode]) -> Option<Trigger> {
+fn of_absence(away: &Absence, scene: Option<&Scene>, episodes: &[&Episode]) -> Option<Trigger> {
     let server = &away.before.subject;
     if let Some(decided) = by_own_log(server, away.period, scene) {
         return Some(decided);
     }
     away.after.as_ref()?;
-    if counted_stale(away, episodes) {
+    if counted_stale(away, episodes.iter().copied()) {
         return Some(isolated(
             server,
             away.period,
@@ -127,8 +153,8 @@ fn of_absence(away: &Absence, scene: Option<&Scene>, episodes: &[Episode]) -> Op
 }
 
 /// A process that stands still sends no pings, so it finds no connection stale.
-fn counted_stale(away: &Absence, episodes: &[Episode]) -> bool {
-    episodes.iter().any(|it| {
+fn counted_stale<'a>(away: &Absence, episodes: impl IntoIterator<Item = &'a Episode>) -> bool {
+    episodes.into_iter().any(|it| {
         it.subject == away.before.subject
             && it.trouble() == Trouble::StaleConnection
             && it.circumstances().kind == "links"
@@ -155,16 +181,10 @@ pub(super) fn is_unresponsive(episode: &Episode) -> bool {
         && episode.span.clock.is_none()
 }
 
-pub(super) fn is_down(episode: &Episode, server: &Subject, period: Period) -> bool {
+fn is_down(episode: &Episode, server: &Subject, period: Period) -> bool {
     episode.subject == *server
         && episode.trouble() == Trouble::ServerDown
         && episode.period().overlaps(period)
-}
-
-fn covers(decided: &[Trigger], server: &Subject, period: Period) -> bool {
-    decided
-        .iter()
-        .any(|trigger| trigger.subjects.contains(server) && trigger.period.overlaps(period))
 }
 
 /// Two servers that miss each other, while a third one whose log covers that time misses neither.
@@ -173,10 +193,7 @@ fn logged_cuts(scene: Option<&Scene>, episodes: &[Episode]) -> Vec<Trigger> {
         episode.circumstances().related_by(Relation::MissedBy).eq([server])
     };
     let missed: Vec<&Episode> = episodes.iter().filter(|it| is_unresponsive(it)).collect();
-    let mut by_server: BTreeMap<&Subject, Vec<&Episode>> = BTreeMap::new();
-    for one in &missed {
-        by_server.entry(&one.subject).or_default().push(one);
-    }
+    let by_server = BySubject::new(missed.iter().map(|one| (&one.subject, *one)));
     let mut all = Vec::new();
     for one in &missed {
         let is_other_end = |other: &&&Episode| {
@@ -186,7 +203,7 @@ fn logged_cuts(scene: Option<&Scene>, episodes: &[Episode]) -> Vec<Trigger> {
                 && one.period().overlaps(other.period())
         };
         let witness = one.circumstances().related_by(Relation::MissedBy).next();
-        let of_witness = witness.and_then(|server| by_server.get(server));
+        let of_witness = witness.map(|server| by_server.of(server));
         let Some(other) = of_witness.into_iter().flatten().find(is_other_end) else { continue };
         let covering = scene.iter().flat_map(|scene| &scene.servers).filter(|log| {
             log.is_whole()

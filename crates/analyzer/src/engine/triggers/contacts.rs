@@ -28,6 +28,8 @@ pub(in crate::engine) struct Contacts {
     pub(super) servers: BTreeMap<SmolStr, Server>,
     /// The ids of processes that announced their shutdown.
     pub(super) farewells: BTreeSet<SmolStr>,
+    /// Whether a collector timed the replies. Other input has no events, and its servers are read at different times.
+    pub(super) is_recorded: bool,
     /// Whether every request was answered.
     pub(super) is_complete: bool,
 }
@@ -38,7 +40,7 @@ pub(super) struct Server {
     pub(super) process: SmolStr,
     pub(super) version: Option<SmolStr>,
     pub(super) start_ms: Option<i64>,
-    /// The names of the peers that it has a route to, if it lists them.
+    /// The names of the peers that it has a route to, if it lists them or their number shows them.
     pub(super) routes: Option<BTreeSet<SmolStr>>,
     /// For each peer in the groups that it leads, the shortest time since a contact.
     last_contact_ns: BTreeMap<SmolStr, u64>,
@@ -47,6 +49,7 @@ pub(super) struct Server {
 impl Contacts {
     pub(in crate::engine) fn of(view: &View<'_>, census: &Census, is_complete: bool) -> Self {
         let mut servers = BTreeMap::new();
+        let mut counted = census.counted_peers();
         for (id, process) in census.members() {
             let peers =
                 census.routes.get(id).filter(|peers| peers.iter().all(|peer| peer.name != peer.id));
@@ -58,7 +61,9 @@ impl Contacts {
                 process: id.clone(),
                 version: process.version.as_ref().map(|version| version.value.clone()),
                 start_ms: process.start.as_ref().map(|start| start.value.as_millisecond()),
-                routes: peers.map(|peers| peers.iter().map(|peer| peer.name.clone()).collect()),
+                routes: peers
+                    .map(|peers| peers.iter().map(|peer| peer.name.clone()).collect())
+                    .or_else(|| counted.remove(id)),
                 last_contact_ns: BTreeMap::new(),
             };
             servers.insert(process.name.clone(), server);
@@ -75,7 +80,14 @@ impl Contacts {
                 server.note(led.below::<StreamPeer>());
             }
         }
-        Self { servers, farewells: Events::of(view).farewells.into_keys().collect(), is_complete }
+        let events = Events::of(view);
+        let is_recorded = view.sightings().any(|it| it.rtt_us.is_some());
+        Self {
+            servers,
+            farewells: events.farewells.into_keys().collect(),
+            is_recorded,
+            is_complete,
+        }
     }
 }
 

@@ -1,11 +1,14 @@
 //! What only seems lost from where the collector stands: one server's view never overrules the majority, and a
 //! server behind a cut gateway or leafnode connection is out of sight.
 
+use std::collections::BTreeSet;
+
 use nats_hindsight_model::logs::{Kind, Scene};
 
 use super::Trigger;
 use super::absences::{Absence, Absences};
-use super::connectivity::{is_down, is_unresponsive, isolated, kept_running, times};
+use super::by_subject::BySubject;
+use super::connectivity::{is_unresponsive, isolated, kept_running, times};
 use crate::engine::episode::{Episode, Period};
 use crate::internal::{Relation, Trouble};
 use crate::report::Subject;
@@ -17,38 +20,38 @@ pub(super) fn out_of_sight(
     tracks: &[&Absences],
     scene: Option<&Scene>,
     episodes: &mut [Episode],
-) -> Vec<(Subject, Period)> {
+) -> BySubject<Period> {
+    let absences = tracks.iter().flat_map(|track| track.all());
+    let absences = BySubject::new(absences.map(|it| (&it.before.subject, it)));
+    let down = episodes.iter().enumerate().filter(|(_, it)| it.trouble() == Trouble::ServerDown);
+    let down = BySubject::new(down.map(|(at, it)| (&it.subject, at)));
     let has_ended = |silent: &Episode| {
         let (server, period) = (&silent.subject, silent.period());
         let log = scene.and_then(|scene| scene.server(server.short_name()));
         let ends = [Kind::Start, Kind::LameDuck, Kind::Shutdown, Kind::CrashDump, Kind::Fatal];
-        let mut own = tracks
-            .iter()
-            .flat_map(|track| track.all())
-            .filter(|it| it.before.subject == *server && it.period.overlaps(period));
+        let mut own = absences.of(server).iter().filter(|it| it.period.overlaps(period));
         !is_unresponsive(silent)
             || silent.claim.has_cause()
             || own.any(|it| it.said_farewell || it.is_restart())
             || log.is_some_and(|log| !times(log, &ends, period.began(), period.until).is_empty())
     };
-    let mut all = Vec::new();
+    let mut all = BySubject::new([]);
     for at in 0..episodes.len() {
         let link = &episodes[at];
         if !matches!(link.trouble(), Trouble::GatewayDown | Trouble::LeafDown) {
             continue;
         }
-        let is_behind = |it: &&Episode| {
-            link.circumstances()
-                .related_by(Relation::MissingPeer)
-                .any(|server| is_down(it, server, link.period()))
-        };
-        let behind: Vec<&Episode> = episodes.iter().filter(is_behind).collect();
+        let missing = link.circumstances().related_by(Relation::MissingPeer);
+        let places: BTreeSet<usize> = missing.flat_map(|server| down.of(server)).copied().collect();
+        let behind = places.into_iter().map(|at| &episodes[at]);
+        let behind: Vec<&Episode> =
+            behind.filter(|it| it.period().overlaps(link.period())).collect();
         // A single server that hangs takes its gateway with it. Several do not hang at once.
         let least = if link.trouble() == Trouble::GatewayDown { 2 } else { 1 };
         if behind.len() < least || behind.iter().copied().any(has_ended) {
             continue;
         }
-        all.extend(behind.iter().map(|it| (it.subject.clone(), it.period())));
+        all.extend(behind.iter().map(|it| (&it.subject, it.period())));
         // The connection is listed until its pings time out.
         episodes[at].onset =
             Some(behind.iter().map(|it| it.period()).fold(link.period(), Period::joined));
@@ -62,20 +65,16 @@ pub(super) fn out_of_sight(
 }
 
 /// A stream or consumer that is only on servers behind a cut link is not offline.
-pub(super) fn hide_assets(hidden: &[(Subject, Period)], episodes: &mut [Episode]) {
-    let ended: Vec<(Subject, Period)> = episodes
-        .iter()
-        .filter(|it| it.trouble() == Trouble::ServerDown && !is_unresponsive(it))
-        .map(|it| (it.subject.clone(), it.period()))
-        .collect();
+pub(super) fn hide_assets(hidden: &BySubject<Period>, episodes: &mut [Episode]) {
+    let ended =
+        episodes.iter().filter(|it| it.trouble() == Trouble::ServerDown && !is_unresponsive(it));
+    let ended = BySubject::new(ended.map(|it| (&it.subject, it.period())));
     for episode in episodes.iter_mut().filter(|it| it.trouble() == Trouble::NoLeader) {
-        let is_among = |all: &[(Subject, Period)], host: &Subject| {
-            all.iter().any(|(server, period)| server == host && period.overlaps(episode.period()))
-        };
+        let period = episode.period();
         let hosts: Vec<&Subject> =
             episode.circumstances().related_by(Relation::MissingPeer).collect();
         let is_hidden = !hosts.is_empty()
-            && hosts.iter().all(|host| is_among(hidden, host) && !is_among(&ended, host));
+            && hosts.iter().all(|host| hidden.covers(host, period) && !ended.covers(host, period));
         // What a member logs about its own group is true on its side of the link.
         if !is_hidden
             || episode.span.is_exact()

@@ -12,9 +12,11 @@
 //! | `majority` | what only seems lost, from an isolated server or across a cut gateway |
 //! | `operations` | planned work, and the effects that it absorbs |
 //! | `uneventful` | step-downs and deployments |
+//! | `by_subject` | the episodes and periods of one subject |
 
 mod absences;
 mod backlog;
+mod by_subject;
 mod connectivity;
 mod contacts;
 mod edits;

@@ -22,30 +22,56 @@ const SETTLES_MS: i64 = 60_000;
 /// The longest that an election takes.
 const ELECTION_MS: i64 = 15_000;
 
+/// Servers that start within this time of each other were restarted together, unless something shows otherwise.
+const TOGETHER_MS: i64 = 5000;
+
 pub(super) fn of_servers(
     track: &Absences,
     scene: Option<&Scene>,
     episodes: &[Episode],
 ) -> Vec<Trigger> {
-    let orderly: Vec<&Absence> = track.all().filter(|absence| is_orderly(absence, scene)).collect();
+    // Without events and a log, nothing shows how a process ended, and the pattern has to decide.
+    let is_unwitnessed = |it: &Absence| {
+        !track.is_recorded
+            && scene.and_then(|scene| scene.server(it.before.subject.short_name())).is_none()
+    };
+    let orderly: Vec<&Absence> =
+        track.all().filter(|it| is_orderly(it, scene) || is_unwitnessed(it)).collect();
     let mut restarts: Vec<&Absence> = orderly
         .iter()
         .copied()
         .filter(|it| it.is_restart() && it.period.until - it.period.by < STEP_MS)
         .collect();
     restarts.sort_by_key(|it| (it.before.subject.cluster(), started(it)));
-    // The replies of an epoch arrive some seconds after its start.
+    // The replies of an epoch arrive some seconds after its start. Scrapes are spread over the whole interval.
     let is_next = |a: &&Absence, b: &&Absence| {
+        let spread_ms =
+            if track.is_recorded { 0 } else { (b.period.by - b.period.after).min(SETTLES_MS) };
         a.before.subject.cluster() == b.before.subject.cluster()
             && b.period.by - a.period.until < STEP_MS
-            && started(a) < b.period.by + ELECTION_MS / 3
+            && started(a) < b.period.by + spread_ms.max(ELECTION_MS / 3)
             && started(b) - started(a) > 1000
     };
-    let mut all: Vec<Trigger> = restarts.chunk_by(is_next).filter_map(rolling).collect();
+    let planned = restarts.chunk_by(is_next).flat_map(|run| {
+        let is_whole = is_whole_round(run, track);
+        run.iter().copied().filter(move |it| is_whole || is_orderly(it, scene))
+    });
+    let planned: Vec<&Absence> = planned.collect();
+    let mut all: Vec<Trigger> = planned.chunk_by(is_next).filter_map(rolling).collect();
     let removals: Vec<&Episode> =
         episodes.iter().filter(|it| it.trouble() == Trouble::PeerRemoval).collect();
     for left in orderly.iter().filter(|it| it.after.is_none()) {
-        let is_near = |it: &&Episode| (it.span.opened_ms() - left.period.by).abs() < STEP_MS;
+        // Nobody reacts to a crash with a peer removal within a minute.
+        let latest_ms = if is_orderly(left, scene) {
+            STEP_MS - 1
+        } else if left.was_missed {
+            SETTLES_MS
+        } else {
+            continue;
+        };
+        let is_near = |it: &&Episode| {
+            (1 - STEP_MS..=latest_ms).contains(&(it.span.opened_ms() - left.period.by))
+        };
         if let Some(removal) = removals.iter().copied().find(is_near).map(Episode::period) {
             let period = Period {
                 after: left.period.after.min(removal.began()),
@@ -64,6 +90,15 @@ pub(super) fn of_servers(
         scaled(Trouble::ScaleOut, "added to its cluster", server, *period)
     }));
     all
+}
+
+/// Whether every server of a cluster restarted in its turn, which crashes rarely do.
+fn is_whole_round(restarts: &[&Absence], track: &Absences) -> bool {
+    let size = restarts
+        .first()
+        .and_then(|it| Some(track.servers_since(&it.before.subject.cluster()?, it.period.after)));
+    size == Some(restarts.len())
+        && restarts.windows(2).all(|pair| started(pair[1]) - started(pair[0]) > TOGETHER_MS)
 }
 
 /// A process that has just started may have answered no request that tells its start.

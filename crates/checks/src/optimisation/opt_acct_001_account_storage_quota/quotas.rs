@@ -170,6 +170,10 @@ impl<'a> Found<'a> {
         }
         let mut sums = Sums { used: 0, reserved: 0 };
         for row in self.domain.streams.iter().filter_map(KeptRow::row::<Stream>) {
+            // Outside of tiers only reservations are summed, so nothing else has to be known of other streams.
+            if tier.is_none() && row.get(stream::MAX_BYTES)? <= 0 {
+                continue;
+            }
             let Some(copies) = copies(&row, in_memory, tier)? else { continue };
             let max_bytes = u64::try_from(row.get(stream::MAX_BYTES)?).unwrap_or(0);
             sums.used = sums.used.saturating_add(row.get(stream::BYTES)?);

@@ -15,6 +15,8 @@ pub(super) type SeatKey = (SmolStr, SmolStr);
 pub(super) struct Replacements {
     /// Members of the previous epoch, by cluster.
     before: BTreeMap<SmolStr, BTreeSet<SmolStr>>,
+    /// Seats that answer in this epoch, by cluster.
+    answering: BTreeMap<SmolStr, BTreeSet<SmolStr>>,
     /// The newcomer that took the place of a lost member, by the seat of the lost one.
     replaced: BTreeMap<SeatKey, SmolStr>,
     /// Lost members that may be the same seat as a server that came.
@@ -24,6 +26,7 @@ pub(super) struct Replacements {
 impl Replacements {
     /// Compares an epoch of a cluster with the previous one.
     pub(super) fn observe(&mut self, cluster: &Cluster, census: &Census) {
+        self.answering.insert(cluster.key.clone(), cluster.seats.values().cloned().collect());
         self.pair_newcomers(cluster, census);
         self.pair_unnamed(cluster, census);
     }
@@ -46,7 +49,8 @@ impl Replacements {
 
     /// The newcomer that took the place of a lost member, if it still answers.
     pub(super) fn replaced_by(&self, key: &SeatKey, cluster: &Cluster) -> Option<&SmolStr> {
-        self.replaced.get(key).filter(|by| cluster.seats.values().any(|seat| seat == *by))
+        let answering = self.answering.get(&cluster.key)?;
+        self.replaced.get(key).filter(|by| answering.contains(*by))
     }
 
     /// A newcomer that appears in the epoch in which a member goes took the place of this member.
@@ -60,12 +64,17 @@ impl Replacements {
             .map(|(id, seat)| (seat, census.servers.get(id).and_then(|s| s.address.as_ref())))
             .into_map();
         let mut free: BTreeSet<&SmolStr> = addresses.keys().copied().collect();
+        let mut by_address: BTreeMap<Option<&SmolStr>, BTreeSet<&SmolStr>> = BTreeMap::new();
+        for (newcomer, address) in addresses.iter().filter(|(_, address)| address.is_some()) {
+            by_address.entry(*address).or_default().insert(newcomer);
+        }
         for (seat, member) in cluster.departed.iter().filter(|(seat, _)| before.contains(*seat)) {
-            let same = |newcomer: &&&SmolStr| {
-                member.address.is_some() && addresses[**newcomer] == member.address.as_ref()
-            };
-            let Some(newcomer) = free.iter().find(same).or(free.first()).copied() else { return };
+            let same = by_address.get(&member.address.as_ref()).and_then(BTreeSet::first);
+            let Some(newcomer) = same.or(free.first()).copied() else { return };
             free.remove(newcomer);
+            if let Some(there) = by_address.get_mut(&addresses[newcomer]) {
+                there.remove(newcomer);
+            }
             self.replaced.insert((cluster.key.clone(), seat.clone()), newcomer.clone());
         }
     }

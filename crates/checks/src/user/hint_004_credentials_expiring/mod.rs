@@ -10,8 +10,9 @@ use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
 use nats_hindsight_model::clusters::ClusterTracker;
 use nats_hindsight_model::epoch::Expiry;
-use nats_hindsight_model::rows::Declared;
 use nats_hindsight_model::rows::tables::connection::open;
+use nats_hindsight_model::rows::tables::{Server, server};
+use nats_hindsight_model::rows::{Cell, Declared};
 use nats_hindsight_model::users::{User, UserFacts, UserKey};
 use nats_hindsight_snapshot::Endpoint;
 
@@ -78,14 +79,23 @@ struct State {
 impl Follow for CredentialsExpiring {
     type Facts = (UserFacts, Lifetimes);
     type State = State;
-    const COLUMNS: &'static [&'static Declared] = &[open::JWT.declared()];
+    const COLUMNS: &'static [&'static Declared] =
+        &[open::JWT.declared(), server::OPERATOR_MODE.declared()];
     const KINDS: &'static [Kind] = &[
         Kind { subject: "user", required: REQUIRED },
         Kind { subject: "server", required: REQUIRED },
     ];
 
     fn observe(view: &View<'_>) -> Self::Facts {
-        let facts = UserFacts::of(view);
+        let mut facts = UserFacts::of(view);
+        // A part of VARZ does not show that there is no operator.
+        for (id, _, row) in view.rows::<Server>() {
+            if *row.cell(server::OPERATOR_MODE.declared()) == Cell::Other
+                && let Some(listing) = facts.servers.get_mut(id)
+            {
+                listing.operator.take_if(|has_one| !*has_one);
+            }
+        }
         let lifetimes = Lifetimes::of(view, &facts);
         (facts, lifetimes)
     }

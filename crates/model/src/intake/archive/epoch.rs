@@ -16,6 +16,7 @@ use nats_hindsight_snapshot::lines::{
 
 use super::pages::Pages;
 use super::requests::count_outcomes;
+use crate::heap::HeapProfile;
 use crate::intake::input::InputSource;
 use crate::intake::problem::Problem;
 use crate::intake::saved::Saved;
@@ -86,6 +87,7 @@ pub(in crate::intake) struct Assembled {
     /// Whether nothing was lost since it was recorded.
     pub(in crate::intake) complete: bool,
     pub(in crate::intake) problems: Vec<Problem>,
+    pub(in crate::intake) profiles: Vec<HeapProfile>,
     /// See [`EpochIndex::bounds`](crate::intake::EpochIndex::bounds).
     pub(in crate::intake) bounds: Option<Box<[Self; 2]>>,
 }
@@ -125,12 +127,21 @@ impl Assembled {
         };
         let digest = format!("sha256:{}", recording.digest);
         let (head, problems) = (recording.header(), Vec::new());
-        Self { epoch, head, end, digest, complete: true, problems, bounds: None }
+        Self {
+            epoch,
+            head,
+            end,
+            digest,
+            complete: true,
+            problems,
+            profiles: Vec::new(),
+            bounds: None,
+        }
     }
 }
 
 impl Recording {
-    fn header(self) -> EpochLine {
+    pub(in crate::intake) fn header(self) -> EpochLine {
         EpochLine {
             redacted: None,
             format: FormatName {

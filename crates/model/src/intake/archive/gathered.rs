@@ -13,6 +13,7 @@ use super::listed::{NOT_GATHERED, accounts, discovered, not_gathered, peers};
 use super::page::PageKind;
 use super::pages::{PageLabel, PagesBuilder};
 use super::problem::of_archive;
+use super::profiles;
 use super::requests::ExpectedReplies;
 use super::sender::{Seat, Sender, WITH_SENDER};
 use super::streams::StreamServers;
@@ -50,7 +51,10 @@ pub(in crate::intake) fn assemble(
     let (mut epochs, mut problems) = (Vec::new(), Vec::new());
     for gather in runs {
         match assemble_run(input, container, reader, gather) {
-            Ok(epoch) => epochs.push(epoch),
+            Ok(mut epoch) => {
+                profiles::add(&mut epoch, gather, reader);
+                epochs.push(epoch);
+            }
             Err(problem) => problems.push(problem),
         }
     }

@@ -17,6 +17,7 @@ mod listed;
 mod page;
 mod pages;
 mod problem;
+mod profiles;
 mod reader;
 mod requests;
 mod sender;

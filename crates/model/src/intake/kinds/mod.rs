@@ -2,9 +2,12 @@
 //! what the file is, so one more kind of input is one more row.
 
 mod archive;
+mod captures;
 mod errors;
 mod log;
+mod metrics;
 mod platform;
+mod profile;
 mod redaction;
 mod snapshot;
 mod stored_settings;
@@ -25,14 +28,17 @@ use super::budget::OpenBudget;
 use super::configuration::TextFile;
 use super::digest::{InputDigest, digest};
 use super::input::{Content, FileState, InputSource, Outcome};
+use super::metrics::Slice;
 use super::problem::Problem;
 use super::saved::Piece;
 use super::snapshot::Scanned;
 
 use crate::conf::ServerConfig;
+use crate::heap::HeapProfile;
 use crate::logs::{Copier, LogFile};
 
 pub(super) use archive::is_large as is_large_archive;
+pub use captures::NOT_FETCHED;
 pub use errors::ErrorFile;
 pub(super) use log::{Folded, Reading};
 pub use redaction::RedactionNote;
@@ -67,6 +73,7 @@ const fn kind(is: fn(&[u8]) -> bool, open: Open) -> Kind {
 
 /// Archives come before snapshots: a snapshot is found anywhere in a file, also where an archive stores it as it is.
 static KINDS: &[Kind] = &[
+    kind(metrics::may_begin, Open::With(metrics::open)),
     kind(archive::begins, Open::With(archive::open)),
     kind(|it| it.starts_with(b"7z\xbc\xaf\x27\x1c"), Open::Unsupported("a 7z archive", UNPACK)),
     kind(|it| it.starts_with(b"Rar!\x1a\x07"), Open::Unsupported("a RAR archive", UNPACK)),
@@ -75,6 +82,8 @@ static KINDS: &[Kind] = &[
     kind(|it| it.starts_with(b"\x04\x22\x4d\x18"), Open::Unsupported("LZ4 data", UNPACK)),
     kind(|it| it.starts_with(b"MSCF\0\0\0\0"), Open::Unsupported("a CAB archive", UNPACK)),
     kind(is_encrypted, Open::Unsupported("encrypted data", "decrypt it and pass the result")),
+    kind(profile::begins, Open::With(profile::open)),
+    kind(captures::begins, Open::With(captures::open)),
     kind(errors::begins, Open::With(errors::open)),
     kind(stored_settings::begins, Open::With(stored_settings::open)),
     kind(redaction::begins, Open::With(redaction::open)),
@@ -140,6 +149,8 @@ pub(super) struct Found {
     pub(super) log: Option<Arc<LogFile>>,
     pub(super) errors: Vec<QuotedError>,
     pub(super) objects: Option<Objects>,
+    pub(super) profiles: Vec<HeapProfile>,
+    pub(super) metrics: Option<Slice>,
     /// Texts in which configuration is looked for when all inputs are open.
     pub(super) texts: Vec<TextFile>,
     /// Whether its outcome is the warning that it holds credentials.

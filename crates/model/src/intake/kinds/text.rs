@@ -6,7 +6,7 @@ use std::io;
 use nats_hindsight_bundle::encoding;
 use nats_hindsight_bundle::pasted::{self, Other, Remark, RemarkKind};
 
-use super::{Candidate, Found, log, platform};
+use super::{Candidate, Found, log, metrics, platform, profile};
 use crate::conf;
 use crate::intake::configuration::TextFile;
 use crate::intake::input::{FileState, InputSource, Outcome};
@@ -23,15 +23,31 @@ const ASK: &str = "ask for the output of `nats audit gather`, or of `curl` on `/
 
 pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
     let bytes = file.input.read_up_to(file.limits.max_entry_length)?;
+    Ok(Some(match metrics::in_text(file, &bytes)? {
+        Some((metrics, rest)) if rest.trim().is_empty() => metrics,
+        Some((metrics, rest)) => with_rest(metrics, without_metrics(file, rest.as_bytes())?),
+        None => without_metrics(file, &bytes)?,
+    }))
+}
+
+fn without_metrics(file: &Candidate<'_>, bytes: &[u8]) -> io::Result<Found> {
+    match profile::in_text(file.input, bytes) {
+        Some((profiles, rest)) if rest.trim_ascii().is_empty() => Ok(profiles),
+        Some((profiles, rest)) => Ok(with_rest(profiles, without_profiles(file, &rest)?)),
+        None => without_profiles(file, bytes),
+    }
+}
+
+fn without_profiles(file: &Candidate<'_>, bytes: &[u8]) -> io::Result<Found> {
     let is_candidate = bytes.len() <= conf::MAX_TEXT_BYTES
-        && conf::may_hold_configuration(&encoding::decode(&bytes).text);
+        && conf::may_hold_configuration(&encoding::decode(bytes).text);
     let read = if is_candidate { around_configuration } else { of_nats };
-    let mut found = match platform::in_text(file, &bytes)? {
+    let mut found = match platform::in_text(file, bytes)? {
         Some((objects, rest)) => {
             let rest = read(file, rest.as_bytes());
             if rest.outcome.state == FileState::Ignored { objects } else { both(objects, rest) }
         }
-        None => read(file, &bytes),
+        None => read(file, bytes),
     };
     if is_candidate || (found.pieces.is_empty() && found.log.is_none()) {
         let text = TextFile::of(file.input, is_candidate);
@@ -39,7 +55,7 @@ pub(super) fn open(file: &Candidate<'_>) -> io::Result<Option<Found>> {
             .texts
             .extend(text.map(|it| TextFile { has_credentials: found.has_credentials, ..it }));
     }
-    Ok(Some(found))
+    Ok(found)
 }
 
 /// Reads a text without its lines of configuration, which may hold passwords.
@@ -50,12 +66,15 @@ fn around_configuration(file: &Candidate<'_>, bytes: &[u8]) -> Found {
 
 fn of_nats(file: &Candidate<'_>, bytes: &[u8]) -> Found {
     let Some((log, rest)) = log::in_text(bytes, file.logs()) else { return documents(file, bytes) };
-    let (log, rest) = (log.found(file.input), documents(file, rest.as_bytes()));
+    with_rest(log.found(file.input), documents(file, rest.as_bytes()))
+}
+
+fn with_rest(first: Found, rest: Found) -> Found {
     // Prose around the lines needs no mention, but a key or a configuration does.
     if rest.outcome.what == NOTHING || rest.outcome.what == outcome_of(Other::Json).what {
-        return log;
+        return Found { texts: rest.texts, ..first };
     }
-    both(log, rest)
+    both(first, rest)
 }
 
 /// A text that holds two kinds of evidence.
@@ -80,6 +99,9 @@ fn both(first: Found, rest: Found) -> Found {
         pieces: rest.pieces,
         errors: rest.errors,
         log: first.log.or(rest.log),
+        objects: first.objects.or(rest.objects),
+        profiles: [first.profiles, rest.profiles].concat(),
+        texts: rest.texts,
         ..first
     }
 }
@@ -106,7 +128,11 @@ fn documents(file: &Candidate<'_>, bytes: &[u8]) -> Found {
     let errors = reading.errors;
     if pieces.is_empty() && errors.is_empty() && said.is_none() && lost.is_none() {
         let nothing = || Outcome::new(FileState::Ignored, NOTHING, "");
-        let mut outcome = unread.or(others.first()).cloned().unwrap_or_else(nothing);
+        let mut outcome = unread
+            .or(others.first())
+            .cloned()
+            .or_else(|| profile::printed(bytes))
+            .unwrap_or_else(nothing);
         outcome.advice = outcome.advice.or_else(|| input.explicit.then(|| ASK.to_owned()));
         let has_credentials =
             unread.is_none() && reading.others.first() == Some(&Other::Credentials);

@@ -68,7 +68,7 @@ pub struct Locator<'a> {
 }
 
 /// One step of a path.
-enum Step<'p> {
+pub(in crate::intake) enum Step<'p> {
     Field(String),
     /// The item of a list that has a value in a field.
     Item(&'p str, String),
@@ -149,7 +149,7 @@ impl Locator<'_> {
 }
 
 /// The steps of a path such as `account_details[id=APP].stream_detail[name="a b"].state.messages`.
-fn steps(mut path: &str) -> Vec<Step<'_>> {
+pub(in crate::intake) fn steps(mut path: &str) -> Vec<Step<'_>> {
     let mut steps = Vec::new();
     while !path.is_empty() {
         if let Some((field, rest)) = path.strip_prefix('[').and_then(|rest| rest.split_once('=')) {

@@ -34,7 +34,7 @@ use jiff::Timestamp;
 use nats_hindsight_snapshot::format::Limits;
 
 pub use locate::Locator;
-pub(super) use locate::Saved;
+pub(super) use locate::{Saved, Step, steps};
 pub(super) use piece::Piece;
 
 use super::archive::Assembled;

@@ -48,6 +48,9 @@ fn roll(stage: &mut Stage, release: &str) -> Result<()> {
 fn scale_out(stage: &mut Stage) -> Result<Fault> {
     for server in &stage.plan.spares {
         stage.system.add(stage.plan.cluster, server, stage.plan.release)?;
+        if let Some(monitoring) = &mut stage.monitoring {
+            monitoring.add(&stage.system, server)?;
+        }
         stage.wait_healthy(server)?;
     }
     wait_meta_size(stage, 5)?;
@@ -59,6 +62,9 @@ fn scale_in(stage: &mut Stage) -> Result<Fault> {
         let server = &stage.plan.servers[remaining];
         stage.system.lame_duck(server)?;
         stage.system.wait_left(server)?;
+        if let Some(monitoring) = &mut stage.monitoring {
+            monitoring.remove(server)?;
+        }
         stage.admin("SYS")?.jetstream("SERVER.REMOVE", &json!({ "peer": server }))?;
         wait_meta_size(stage, remaining)?;
         confirm("all streams have their replicas again", || {

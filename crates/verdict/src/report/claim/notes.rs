@@ -1,8 +1,16 @@
-//! Adds to the steps of a claim what another source of evidence knows about their words.
+//! Adds to the steps of a claim what another source of evidence knows.
 
-use super::{Claim, Phrase, Sentence};
+use super::{Advice, Claim, Phrase, Sentence};
 
 impl Claim {
+    /// Puts a step that names the cause before the others. It replaces the list of contributors.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_first_step(mut self, step: Phrase) -> Self {
+        self.steps.insert(0, Advice::new(step));
+        Self { contributors: None, ..self }
+    }
+
     /// Ends each step with the note that `note` has for its text, in parentheses.
     #[doc(hidden)]
     pub fn annotate_steps(&mut self, note: &mut dyn FnMut(&str) -> Option<Phrase>) {

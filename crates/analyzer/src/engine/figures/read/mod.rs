@@ -8,6 +8,7 @@ mod streams;
 
 use std::collections::BTreeMap;
 
+use nats_hindsight_checks::heap::{self, Holders};
 use nats_hindsight_model::View;
 use nats_hindsight_model::census::SERVER_ENDPOINTS;
 use nats_hindsight_model::rows::Declared;
@@ -16,7 +17,7 @@ use smol_str::SmolStr;
 
 pub(super) use clients::{Connection, Connections};
 pub(super) use links::{Leaf, Links};
-pub(super) use servers::Server;
+pub(crate) use servers::Server;
 pub(super) use streams::Streams;
 
 use crate::report::{AccountValues, ServiceValues, Subject};
@@ -35,8 +36,14 @@ pub(super) const ENDPOINTS: Endpoints =
 
 /// The columns that a sample reads, apart from those that every layout has.
 pub(super) fn columns() -> impl Iterator<Item = &'static Declared> {
-    let all =
-        [servers::COLUMNS, streams::COLUMNS, accounts::COLUMNS, clients::COLUMNS, links::COLUMNS];
+    let all = [
+        servers::COLUMNS,
+        streams::COLUMNS,
+        accounts::COLUMNS,
+        clients::COLUMNS,
+        links::COLUMNS,
+        heap::COLUMNS,
+    ];
     all.into_iter().flatten().copied()
 }
 
@@ -51,12 +58,14 @@ pub(crate) enum Detail {
 
 /// One epoch. Accounts are known by id. A part is `None` if the epoch has no data for it.
 pub(crate) struct Sample {
-    pub(super) servers: Vec<Server>,
+    pub(crate) servers: Vec<Server>,
     pub(crate) streams: Streams,
     pub(super) accounts: Option<Vec<(Subject, AccountValues)>>,
     pub(super) connections: Option<Connections>,
     pub(super) services: Option<Vec<(Subject, ServiceValues)>>,
     pub(super) links: Links,
+    /// Empty unless a heap profile needs them.
+    pub(crate) holders: Holders,
     /// Names of accounts, by id.
     pub(super) names: BTreeMap<SmolStr, SmolStr>,
 }
@@ -76,10 +85,16 @@ impl Sample {
             connections: clients::connections(view, detail),
             services: clients::services(view, &roster, &census, detail),
             links: links::read(view, &census),
+            holders: Holders::default(),
             servers,
             streams,
             names,
         }
+    }
+
+    pub(super) fn with_holders(view: &View<'_>, detail: Detail) -> Self {
+        let holders = Holders::of(view, &view.only(streams::JOINED).streams());
+        Self { holders, ..Self::of(view, detail) }
     }
 }
 

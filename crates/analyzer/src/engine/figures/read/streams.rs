@@ -39,7 +39,7 @@ pub(super) const COLUMNS: &[&Declared] = &[
 ];
 
 /// What the checks on streams declare, so that their join is used again.
-const JOINED: &[Endpoint] =
+pub(super) const JOINED: &[Endpoint] =
     &[Endpoint::JSZ, Endpoint::VARZ, Endpoint::STATSZ, Endpoint::ROUTEZ, Endpoint::EVENTS];
 
 pub(crate) struct Streams {
@@ -239,6 +239,11 @@ fn add_messages_behind(
 ) {
     let Some(last) = leader.and_then(|(_, row)| row.get(stream::LAST_SEQ).ok()) else { return };
     for replica in replicas {
+        // Such a lag was derived from the sequences, and allows for the time between the rows.
+        if replica.current.is_none() {
+            replica.messages_behind = replica.lag.take();
+            continue;
+        }
         let own = told.iter().find(|(server, _)| **server == replica.server);
         let own = own.and_then(|(_, row)| row.get(stream::LAST_SEQ).ok());
         replica.messages_behind = own.map(|own| last.saturating_sub(own));
